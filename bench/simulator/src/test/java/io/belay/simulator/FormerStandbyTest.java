@@ -33,7 +33,7 @@ class FormerStandbyTest
     }
 
     @Test
-    void shouldNotTakeTheNewDiskForTheOneThatAnEarlierEpochNames()
+    void shouldNotMistakeNewDiskForReplicaOfEarlierEpoch()
     {
         world.becomeLossy();
         world.nodes().forEach(SimNode::start);

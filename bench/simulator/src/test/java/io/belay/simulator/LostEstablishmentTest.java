@@ -62,7 +62,7 @@ class LostEstablishmentTest
     }
 
     @Test
-    void shouldGoOnWhereItWasHandedTo()
+    void shouldContinueAtHandoverTarget()
     {
         settle();
 
@@ -70,7 +70,7 @@ class LostEstablishmentTest
     }
 
     @Test
-    void shouldGoOnWhereItWasKnownToBeWhenTheNewOwnerDied()
+    void shouldContinueAtPreviousOwnerWhenNewOwnerDies()
     {
         world.kill(alpha);
         new SimNetworkFaults(world).stop();

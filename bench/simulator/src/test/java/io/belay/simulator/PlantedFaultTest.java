@@ -27,7 +27,7 @@ class PlantedFaultTest
     }
 
     @Test
-    void shouldSayWhichTextIsMissingWhenTheCodeHasChanged()
+    void shouldReportMissingSourceTextAfterCodeChange()
     {
         final PlantedFault.Edit edit = new PlantedFault.Edit("Some.java", "a < b", "a > b");
 
@@ -43,7 +43,7 @@ class PlantedFaultTest
 
     /** All that no longer fit the code are told at once. */
     @Test
-    void shouldFindItsTextInTheCode() throws IOException
+    void shouldMatchSourceTextOfEachFault() throws IOException
     {
         final List<String> misfits = new ArrayList<>();
         for (final PlantedFault fault : PlantedFaults.ALL)

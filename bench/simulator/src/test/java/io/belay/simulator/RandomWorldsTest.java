@@ -39,7 +39,7 @@ class RandomWorldsTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldKeepEveryProperty(final Mix mix)
+    void shouldSatisfyAllInvariants(final Mix mix)
     {
         final int count = Math.max(1, SEED_COUNT / seedsPerWorld(mix));
         final Tally tally = new Tally();
@@ -101,7 +101,7 @@ class RandomWorldsTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldRunASeedTheSameWayTwice(final Mix mix)
+    void shouldBeDeterministicForSameSeed(final Mix mix)
     {
         final int count = Mix.FILES == mix || mix.hasShards() || mix.hasRunner() ? 1 : 3;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
@@ -111,7 +111,7 @@ class RandomWorldsTest
     }
 
     @Test
-    void shouldRunAnotherWorldWithAnotherSeed()
+    void shouldRunDifferentlyWithDifferentSeed()
     {
         assertNotEquals(hash(1, Mix.CHANGES), hash(2, Mix.CHANGES));
     }

@@ -10,7 +10,7 @@ class ScenarioTest
 {
     @ParameterizedTest
     @EnumSource
-    void shouldKeepEveryProperty(final Scenario scenario)
+    void shouldSatisfyAllInvariants(final Scenario scenario)
     {
         assertNull(SimRun.of(scenario, new Trace(false)));
     }

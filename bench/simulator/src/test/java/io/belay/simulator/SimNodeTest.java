@@ -12,7 +12,7 @@ class SimNodeTest
     private static final long SESSIONS_MAX = 1_000_000;
 
     @Test
-    void shouldNotNumberTheSessionsOfTwoNodesAlikeWhenTheDiceRepeatThemselves()
+    void shouldUseDistinctSessionIdsPerNodeWhenRandomValuesRepeat()
     {
         final SimWorld world = new SimWorld(1, Mix.CHANGES, new Trace(false));
         final SimNode alpha = world.node(SimWorld.ALPHA);
@@ -32,7 +32,7 @@ class SimNodeTest
 
     /** Else only worlds with snapshots would meet renewals, and those have no changes of owner. */
     @Test
-    void shouldRenewTheCeilingsOfQuietMarketsWithAndWithoutSnapshots()
+    void shouldRenewCeilingsOfIdleMarketsWithAndWithoutSnapshots()
     {
         for (final Mix mix : List.of(Mix.SNAPSHOTS, Mix.HEIRS))
         {

@@ -32,7 +32,7 @@ class SimulatorMainTest
     }
 
     @Test
-    void shouldTellTheSameHashOfTheSameWorldsAndAnotherOneOfOthers()
+    void shouldPrintSameHashOnlyForSameRuns()
     {
         assertEquals(hashOf("1"), hashOf("1"));
         assertNotEquals(hashOf("1"), hashOf("2"));
@@ -57,7 +57,7 @@ class SimulatorMainTest
     }
 
     @Test
-    void shouldFailAgainByItsLastLineWhenAFaultIsPlanted()
+    void shouldReproducePlantedFaultWithPrintedReplayCommand()
     {
         assertEquals(1, run(List.of("--count", "1000", "--fault", "make-the-same-epoch-as-another-node")));
         final List<String> lines = out.toString(StandardCharsets.UTF_8).lines().toList();

@@ -59,7 +59,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldBeFullWhenThereIsNoMoreRoom()
+    void shouldBeFullAtCapacity()
     {
         try (History history = create(directory.resolve("history")))
         {
@@ -75,7 +75,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldHaveEnoughWhenNoMoreAreWantedNow()
+    void shouldReachAdjustableLimitBeforeBeingFull()
     {
         try (History history = create(directory.resolve("history")))
         {
@@ -90,7 +90,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldTellWhatAProcessHasComeTo()
+    void shouldStoreTotals()
     {
         try (History history = create(directory.resolve("history")))
         {
@@ -115,7 +115,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldHaveAnAppendInFlightWhenItsEndWasNotHeard()
+    void shouldKeepAppendInFlightUntilOutcomeIsRecorded()
     {
         try (History history = create(directory.resolve("history")))
         {
@@ -128,7 +128,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldGoOnBehindWhatWasWrittenWhenItIsOpenedAgain()
+    void shouldAppendAfterExistingRecordsWhenReopened()
     {
         final Path file = directory.resolve("history");
         try (History harness = create(file))
@@ -156,7 +156,7 @@ class HistoryTest
     }
 
     @Test
-    void shouldHandOnWishesAndWhetherTheyAreFulfilled()
+    void shouldShareInstructionAndIdleFlagBetweenProcesses()
     {
         final Path file = directory.resolve("history");
         try (History harness = create(file); History process = History.open(file))

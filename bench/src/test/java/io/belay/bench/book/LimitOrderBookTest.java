@@ -48,7 +48,7 @@ class LimitOrderBookTest
     }
 
     @Test
-    void shouldNeverFallBelowZeroWhenMoreIsTakenThanRests()
+    void shouldNotGoNegativeWhenExecutionExceedsRestingSize()
     {
         apply(book, OrderEvent.NEW, 1, 10, 100, BUY);
         apply(book, OrderEvent.NEW, 2, 5, 100, BUY);
@@ -107,7 +107,7 @@ class LimitOrderBookTest
     }
 
     @Test
-    void shouldTellTheTradingStateWhenAMarketHaltsAndResumes()
+    void shouldTrackTradingHaltAndResume()
     {
         assertEquals(1, book.state());
         apply(book, OrderEvent.HALT, 0, 0, -1, SELL);
@@ -119,7 +119,7 @@ class LimitOrderBookTest
     }
 
     @Test
-    void shouldHaveAnotherHashWhenOrdersOfOnePriceCameInAnotherOrder()
+    void shouldHashDifferentlyWhenTimePriorityDiffers()
     {
         final LimitOrderBook other = new LimitOrderBook();
         apply(book, OrderEvent.NEW, 1, 10, 100, BUY);
@@ -147,7 +147,7 @@ class LimitOrderBookTest
     }
 
     @Test
-    void shouldHaveTheSameHashWhenTheMapGrewAnotherWay()
+    void shouldHashIndependentlyOfMapGrowth()
     {
         final LimitOrderBook grown = new LimitOrderBook();
         for (int i = 0; i < 50; i++)

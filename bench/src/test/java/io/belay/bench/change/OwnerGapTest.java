@@ -17,7 +17,7 @@ class OwnerGapTest
     private final List<Append> appends = new ArrayList<>();
 
     @Test
-    void shouldFindNoneWhileTheNewOwnerIsSilent()
+    void shouldFindNoGapBeforeNewOwnerResponds()
     {
         ended(AppendState.DURABLE, 7, 900, false);
         ended(AppendState.DURABLE, 7, 1_020, false); // It was on its way.
@@ -28,7 +28,7 @@ class OwnerGapTest
     }
 
     @Test
-    void shouldBeginWithTheLastWordOfTheOldOwnerThoughItCameAfterTheKill()
+    void shouldStartAtLastAckOfOldOwnerEvenAfterKill()
     {
         ended(AppendState.DURABLE, 7, 900, false);
         ended(AppendState.DURABLE, 7, 1_020, false);
@@ -39,7 +39,7 @@ class OwnerGapTest
     }
 
     @Test
-    void shouldEndWhenTheNewOwnerAnswersForWhatTheOldOneHasNumbered()
+    void shouldEndWhenNewOwnerAcknowledgesAppendOfOldEpoch()
     {
         ended(AppendState.DURABLE, 6, 100, true); // After the failover before.
         ended(AppendState.DURABLE, 7, 900, false);

@@ -21,13 +21,13 @@ class PartsCommandTest
     }
 
     @Test
-    void shouldRunAllWhenNothingIsAskedFor()
+    void shouldRunAllBenchmarksByDefault()
     {
         assertEquals(List.of("-jar", JAR.toString()), arguments());
     }
 
     @Test
-    void shouldAskForJmhsOwnJson()
+    void shouldRequestJmhJsonOutput()
     {
         assertEquals(
             List.of("-Dbelay.bench.dir=/disk", "-Dbelay.bench.json=out.json", "-jar", JAR.toString(), "Hlc", "Codec"),
@@ -35,7 +35,7 @@ class PartsCommandTest
     }
 
     @Test
-    void shouldHandOverWhatFollowsTwoDashes()
+    void shouldForwardArgumentsAfterDoubleDash()
     {
         assertEquals(
             List.of("-jar", JAR.toString(), "-wi", "1", "-w", "200ms", "-i", "2", "-r", "200ms",

@@ -37,7 +37,7 @@ class QuickOptionTest
     @ValueSource(strings = {
         "latency", "throughput", "sweep", "floor", "compare --only belay", "changes", "recovery", "fanout", "links", "files",
         "kv", "engine", "redis", "watch"})
-    void shouldAnnounceTheTimeAndUnderTwoMinutesWhenQuick(final String command) throws IOException
+    void shouldAnnounceDurationAndKeepQuickEstimateUnderTwoMinutes(final String command) throws IOException
     {
         final String full = firstLine(command);
         final String quick = firstLine(command + " --quick");

@@ -115,7 +115,8 @@ class ComparisonTest
 
     @ParameterizedTest
     @CsvSource({"start c, 1, 6", "warm c, 1, 6", "OPEN c, 1, 7", "end c, 2, 10"})
-    void shouldGoOnWithTheOthersWhenOneFailsAndKeepItsLogs(final String step, final int round, final int count) throws Exception
+    void shouldContinueWithOtherSystemsWhenOneFailsAndKeepItsLogs(final String step, final int round, final int count)
+        throws Exception
     {
         failing = step;
 
@@ -129,7 +130,7 @@ class ComparisonTest
     }
 
     @Test
-    void shouldGiveAllEachLoadInTurnAndReverseTheOrderEachRound() throws Exception
+    void shouldRunEachLoadOnAllSystemsAndReverseOrderEachRound() throws Exception
     {
         run(2);
 

@@ -67,7 +67,7 @@ class FloorSumTest
     }
 
     @Test
-    void shouldMarkARoundWhoseFloorIsOutOfTheOrdinary()
+    void shouldFlagRoundWithOutlyingBaseline()
     {
         floors(1, 90_000);
         floors(2, 95_000);
@@ -77,7 +77,7 @@ class FloorSumTest
     }
 
     @Test
-    void shouldAddUpEachLoadApart()
+    void shouldSumEachLoadSeparately()
     {
         final Load open = new Load("open", 0, 5000, 1, 256, 1, "open loop");
         floors(1, 90_000);

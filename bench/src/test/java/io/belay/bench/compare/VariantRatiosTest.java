@@ -15,7 +15,7 @@ class VariantRatiosTest
     private static final Load ONE = new Load("closed", 1, 0, 1, 256, 1, "1 in flight");
 
     @Test
-    void shouldSayNothingWithoutBothSides()
+    void shouldPrintNothingWithoutBothVariants()
     {
         assertEquals(List.of(), lines(List.of(of("belay", 1, 100))));
         assertEquals(List.of(), lines(List.of(of("belay", 1, 100), of("belay-variant", 2, 100))));

@@ -29,7 +29,7 @@ class WarmUpTest implements LoadedSystem
     private List<String> compilerAfterEachLoad;
 
     @Test
-    void shouldNotTakeAStarvedCompilerForAnIdleOne() throws Exception
+    void shouldNotMistakeStarvedCompilerForIdle() throws Exception
     {
         assertFalse(warmUp(1000, "R 0").isComplete());
     }

@@ -20,7 +20,7 @@ class DemoConfigTest
     }
 
     @Test
-    void shouldSayThatAFileIsRepeatedWhenItHoldsFewerEventsThanAreSent()
+    void shouldReportRepetitionOfShortFile()
     {
         assertEquals("998 events from orders.csv, repeated 101 times with new order ids, spaced evenly",
             config(998, 100_000, 0, false, 1).flowText());
@@ -30,7 +30,7 @@ class DemoConfigTest
     }
 
     @Test
-    void shouldSayNothingOfRepeatingWhenTheFileIsLongEnough()
+    void shouldNotReportRepetitionWhenFileIsLongEnough()
     {
         assertEquals("998 events from orders.csv, spaced evenly", config(998, 998, 0, false, 1).flowText());
         assertEquals("998 events from orders.csv, ignoring their timestamps", config(998, 10, 0, true, 1).flowText());
@@ -39,7 +39,7 @@ class DemoConfigTest
     }
 
     @Test
-    void shouldMissTheRateWhenItIsBelowByMoreThanATwentieth()
+    void shouldMissRateWhenMoreThanFivePercentBelow()
     {
         assertTrue(config(0, 10, 1, false, 1).isRateMissed(18_999));
         assertFalse(config(0, 10, 1, false, 1).isRateMissed(19_001));

@@ -26,13 +26,13 @@ class InterruptionTest
     }
 
     @Test
-    void shouldPassOverALongerPauseBeforeTheKill()
+    void shouldIgnoreLongerPauseBeforeKill()
     {
         assertEquals(new Interruption(2, 80, 90, 7, 0, 0), Interruption.of(ackedAt(1, 80, 90, 95), 7, 85));
     }
 
     @Test
-    void shouldHaveAllBeforeWhenNothingWasKilled()
+    void shouldCountAllAcksAsBeforeKillWhenNothingWasKilled()
     {
         assertEquals(new Interruption(3, 90, 90, 0, 0, 0), Interruption.of(ackedAt(1, 80, 90), 0, 0));
     }

@@ -96,7 +96,7 @@ class JournalResultTest
     }
 
     @Test
-    void shouldFindAFrameThatIsNoEvent() throws IOException
+    void shouldDetectFrameThatIsNotAnEvent() throws IOException
     {
         try (AuditedJournal journal = journal())
         {
@@ -140,7 +140,7 @@ class JournalResultTest
     }
 
     @Test
-    void shouldPassOverWhatWasTakenBackWhenATailWasSuperseded() throws IOException
+    void shouldSkipSupersededTail() throws IOException
     {
         try (AuditedJournal journal = journal())
         {

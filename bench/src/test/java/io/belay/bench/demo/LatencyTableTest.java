@@ -24,7 +24,7 @@ class LatencyTableTest
     private Path directory;
 
     @Test
-    void shouldKeepABlankBetweenColumnsWhenFiguresAreLong() throws IOException
+    void shouldSeparateColumnsWhenValuesAreLong() throws IOException
     {
         final List<String> lines = print(false, 50_000_000_000L);
 
@@ -36,13 +36,13 @@ class LatencyTableTest
     }
 
     @Test
-    void shouldNameRowsAsTheHeaderDoesWhenEachIsSentAtOnce() throws IOException
+    void shouldLabelLatencyFromSendTimeWhenUnpaced() throws IOException
     {
         assertTrue(print(true, 1000).get(2).startsWith("  sent to acknowledged  "));
     }
 
     @Test
-    void shouldGiveAllColumnsOfFiguresOneWidth() throws IOException
+    void shouldUseOneWidthForAllNumericColumns() throws IOException
     {
         assertEquals(List.of(
             "title",

@@ -24,7 +24,7 @@ class RebuildAuditTest
     private Path directory;
 
     @Test
-    void shouldCountAndDateWhatIsLostWithinTheBound() throws IOException
+    void shouldReportCountAndAgeOfLossWithinBound() throws IOException
     {
         final RebuildAudit loss = lossOf(0, 1, 2);
 
@@ -34,7 +34,7 @@ class RebuildAuditTest
     }
 
     @Test
-    void shouldBeShortWhenAnOlderEventIsLost() throws IOException
+    void shouldReportMissingRequiredEventWhenOlderOneIsLost() throws IOException
     {
         final RebuildAudit loss = lossOf(0, 1);
 
@@ -43,7 +43,7 @@ class RebuildAuditTest
     }
 
     @Test
-    void shouldTakeAnEventThatWasInFlight() throws IOException
+    void shouldAcceptEventThatWasInFlight() throws IOException
     {
         final RebuildAudit loss = lossOf(0, 1, 2, 3, 4, 5);
 
@@ -53,7 +53,7 @@ class RebuildAuditTest
     }
 
     @Test
-    void shouldNotBeSoundWithAHoleInTheLastMoments() throws IOException
+    void shouldBeInconsistentWithGapNearEnd() throws IOException
     {
         assertFalse(lossOf(0, 1, 2, 4).isConsistent());
     }

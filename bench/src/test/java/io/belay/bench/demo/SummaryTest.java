@@ -46,7 +46,7 @@ class SummaryTest
     }
 
     @Test
-    void shouldEndWithOneWhenAKillHasLostOrDoubledSomething()
+    void shouldExitWith1OnLossOrDuplicateAfterKill()
     {
         assertEquals(1, verdict(result(9, 0, 0, 5, Kind.LOST)).exitCode(Fault.KILL_OWNER));
         assertEquals(1, verdict(result(11, 0, 0, 5, Kind.DOUBLED)).exitCode(Fault.KILL_STANDBY));
@@ -76,7 +76,7 @@ class SummaryTest
     }
 
     @Test
-    void shouldHoldEveryFigureWhenItIsWritten() throws IOException
+    void shouldWriteEveryMeasurement() throws IOException
     {
         final Path log = directory.resolve("latency.hlog");
         new LatencyLog(log).close();
@@ -101,7 +101,7 @@ class SummaryTest
     }
 
     @Test
-    void shouldEscapeTextWhenItHoldsMoreThanPlainLetters()
+    void shouldEscapeSpecialCharacters()
     {
         assertEquals("{\n  \"a\": \"x\\\"y\\\\z\\n\\u0001<&'\\u00e9\\ud83d\\ude00\",\n  \"b\": {}\n}\n",
             BenchJson.text(BenchJson.object("a", "x\"y\\z\n\u0001<&'\u00e9\ud83d\ude00", "b", Map.of())));

@@ -23,7 +23,7 @@ class TransferLogTest
     }
 
     @Test
-    void shouldTellALostAndADoubledTransferApartFromTheExpectedLedger()
+    void shouldDetectLostAndDuplicatedTransfersAgainstExpectedLedger()
     {
         final Ledger expected = Ledger.after(List.of(FIRST, SECOND));
         final Ledger doubled = Ledger.after(List.of(FIRST, SECOND, SECOND));

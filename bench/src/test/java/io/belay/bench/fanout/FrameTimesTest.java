@@ -19,13 +19,13 @@ class FrameTimesTest
     private Path directory;
 
     @Test
-    void shouldRefuseAFileThatIsNotThere()
+    void shouldRejectMissingFile()
     {
         assertThrows(IllegalStateException.class, () -> FrameTimes.open(directory.resolve("none")).close());
     }
 
     @Test
-    void shouldTellHowLongTheFramesTookThatWereSeenAtBothPlaces()
+    void shouldMeasureLatencyOfFramesSeenAtBothEnds()
     {
         try (FrameTimes committed = FrameTimes.create(directory.resolve("committed"));
             FrameTimes read = FrameTimes.create(directory.resolve("read")))
@@ -46,7 +46,7 @@ class FrameTimesTest
     }
 
     @Test
-    void shouldNotMistakeAFrameForALaterOneInItsPlace()
+    void shouldNotConfuseFramesSharingASlot()
     {
         try (FrameTimes committed = FrameTimes.create(directory.resolve("committed"));
             FrameTimes read = FrameTimes.create(directory.resolve("read")))
@@ -60,7 +60,7 @@ class FrameTimesTest
     }
 
     @Test
-    void shouldTellTheOtherProcessWhenTimesAreWanted()
+    void shouldSignalOtherProcessToRecordTimes()
     {
         final Path file = directory.resolve("read");
         try (FrameTimes here = FrameTimes.create(file); FrameTimes there = FrameTimes.open(file))

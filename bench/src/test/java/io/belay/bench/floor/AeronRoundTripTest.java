@@ -40,7 +40,7 @@ class AeronRoundTripTest
 
     /** As {@code belay bench fanout} runs it: each side sleeps until the other one wakes it. */
     @Test
-    void shouldBringBackEachMessageWhenBothSidesSleep() throws InterruptedException
+    void shouldEchoEachMessageWhenBothSidesSleep() throws InterruptedException
     {
         final ChildSpec spec = spec("wait", "frugal", 256);
         try (BelayDriver driver = SpecDriver.launch(spec); AeronRoundTrip echo = new AeronRoundTrip(false, spec, load))
@@ -52,7 +52,7 @@ class AeronRoundTripTest
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldBringBackEachMessageOnceAndInOrder(final boolean isUdp) throws InterruptedException
+    void shouldEchoEachMessageOnceInOrder(final boolean isUdp) throws InterruptedException
     {
         final ChildSpec spec = spec("yield", "dev", 256);
         try (BelayDriver driver = SpecDriver.launch(spec); AeronRoundTrip echo = new AeronRoundTrip(isUdp, spec, load))

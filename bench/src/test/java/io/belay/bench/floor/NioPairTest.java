@@ -29,7 +29,7 @@ class NioPairTest
     private final InOrder load = new InOrder();
 
     @Test
-    void shouldSayWhyTheStandbyDoesNotComeUp() throws IOException
+    void shouldReportStandbyStartupFailure() throws IOException
     {
         Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("pair-standby.dat"), "in the way");
 
@@ -40,13 +40,13 @@ class NioPairTest
     }
 
     @Test
-    void shouldRefuseARecordWithoutRoomForItsNumber()
+    void shouldRejectRecordTooShortForSequenceNumber()
     {
         assertThrows(LoadException.class, () -> open(7).close());
     }
 
     @Test
-    void shouldRefuseFilesThatTheDiskHasNoRoomFor()
+    void shouldRefuseFilesExceedingFreeSpace()
     {
         final ChildSpec spec = Specs.of(directory, "pair", "wait", 256, Map.of("file.bytes", Long.toString(1L << 40)));
         final String message =
@@ -56,7 +56,7 @@ class NioPairTest
     }
 
     @Test
-    void shouldAnswerEachRecordOnceAndInOrderAlsoPastTheEndOfItsFiles() throws IOException
+    void shouldAcknowledgeEachRecordOnceInOrderAcrossFileWraparound() throws IOException
     {
         try (NioPair pair = open(256))
         {
@@ -69,7 +69,7 @@ class NioPairTest
     }
 
     @Test
-    void shouldNotAnswerWhatTheStandbyHasNotKept()
+    void shouldNotAcknowledgeAfterStandbyIsKilled()
     {
         try (NioPair pair = open(256))
         {

@@ -24,7 +24,7 @@ class PreparedFileTest
     private Path directory;
 
     @Test
-    void shouldSayWhatIsWrongWithTheDirectory()
+    void shouldReportInvalidDirectory()
     {
         final Path none = directory.resolve("none");
 
@@ -32,20 +32,20 @@ class PreparedFileTest
     }
 
     @Test
-    void shouldSayHowMuchRoomThereIsWhenThatIsTooLittle()
+    void shouldReportFreeSpaceWhenInsufficient()
     {
         assertSays("MiB are needed", directory.resolve("file"), 1L << 60);
         assertFalse(Files.exists(directory.resolve("file")));
     }
 
     @Test
-    void shouldRefuseALengthThatIsNotInPages()
+    void shouldRejectLengthThatIsNotPageAligned()
     {
         assertSays("not a multiple of 4096", directory.resolve("file"), LENGTH + 1);
     }
 
     @Test
-    void shouldNotTouchAFileThatIsThere() throws IOException
+    void shouldNotOverwriteExistingFile() throws IOException
     {
         final Path path = Files.writeString(directory.resolve("file"), "precious");
 
@@ -54,7 +54,7 @@ class PreparedFileTest
     }
 
     @Test
-    void shouldHaveEveryBlockBeforeTheFirstRecord() throws IOException
+    void shouldAllocateAllBlocksBeforeFirstRecord() throws IOException
     {
         final Path path = directory.resolve("file");
         try (PreparedFile file = PreparedFile.create(path, LENGTH))
@@ -67,7 +67,7 @@ class PreparedFileTest
     }
 
     @Test
-    void shouldStartAgainAtTheFrontWhenARecordDoesNotFitAnyMore() throws IOException
+    void shouldWrapAroundWhenRecordDoesNotFit() throws IOException
     {
         final Path path = directory.resolve("file");
         try (PreparedFile file = PreparedFile.create(path, LENGTH))

@@ -34,7 +34,7 @@ class RecordingReaderTest
     }
 
     @Test
-    void shouldLeaveAMessageWhereItIsUntilThatIsOnDisk()
+    void shouldNotConsumeMessageUntilRecorded()
     {
         counters.setCounterValue(counterId, MESSAGE_BYTES);
         assertEquals(Action.CONTINUE, offer(1, 1));
@@ -45,7 +45,7 @@ class RecordingReaderTest
     }
 
     @Test
-    void shouldNotGoOnBehindAGap()
+    void shouldStopAtGap()
     {
         counters.setCounterValue(counterId, 3 * MESSAGE_BYTES);
         assertEquals(Action.CONTINUE, offer(1, 1));

@@ -68,7 +68,7 @@ class LobsterFileTest
         "PK\u0003\u0004! | : line 1: not a LOBSTER message file",
         "\"34200.5 | a quote is not closed",
         "1 | : line 1: 1 columns instead of 6"})
-    void shouldRefuseWhenTheBeginningIsNoHeader(final String line, final String expected) throws IOException
+    void shouldRejectInvalidHeader(final String line, final String expected) throws IOException
     {
         assertRefused(line + "\n" + GOOD.repeat(10_000), "", expected);
     }

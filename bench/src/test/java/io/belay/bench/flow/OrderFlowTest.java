@@ -110,7 +110,7 @@ class OrderFlowTest
     }
 
     @Test
-    void shouldSayWhenEventsAreDueWhenThereIsAPace()
+    void shouldScheduleEventsWhenPaced()
     {
         assertEquals(5_000_000, EventSchedule.fixedRate(2_000).dueNs(10, 77));
         assertEquals(700, EventSchedule.recordedTimes(10).dueNs(3, 7_000));

@@ -16,7 +16,7 @@ class CpuUsageMeterTest
     private Path proc;
 
     @Test
-    void shouldNotKnowWhereThereIsNoProc()
+    void shouldReportUnknownWithoutProcfs()
     {
         final CpuUsageMeter use = new CpuUsageMeter(proc.resolve("none"), List.of());
         use.begin();
@@ -25,7 +25,7 @@ class CpuUsageMeterTest
     }
 
     @Test
-    void shouldCountWhatNeitherTheNamedNorTheKernelTook() throws IOException
+    void shouldCountCpuOfUnrelatedProcessesExcludingKernelThreads() throws IOException
     {
         total(100, 50, 1000, 10);
         process(7, 1, 30, 10);
@@ -44,7 +44,7 @@ class CpuUsageMeterTest
     }
 
     @Test
-    void shouldStandAProcessThatHasEndedAndNamesWithBlanks() throws IOException
+    void shouldTolerateExitedProcessAndNamesWithSpaces() throws IOException
     {
         total(100, 0, 1000, 0);
         process(7, 1, 10, 0);

@@ -42,13 +42,13 @@ class LoadRunTest
     }
 
     @Test
-    void shouldRefuseAnAnswerToWhatWasNotAsked()
+    void shouldRejectUnsolicitedResponse()
     {
         assertThrows(LoadException.class, () -> run.onCompleted(0));
     }
 
     @Test
-    void shouldRefuseASecondAnswer()
+    void shouldRejectDuplicateResponse()
     {
         run.run(LoadPlan.closed(1, 1, 0, MS));
 
@@ -57,7 +57,7 @@ class LoadRunTest
     }
 
     @Test
-    void shouldSayWhenAnswersStayOut()
+    void shouldReportMissingResponses()
     {
         target.isSilent = true;
 
@@ -104,7 +104,7 @@ class LoadRunTest
     }
 
     @Test
-    void shouldNotTakeForARateWhatWasCaughtUpFromBeforeTheWindow()
+    void shouldExcludeWarmUpBacklogFromRate()
     {
         target.answerNs = 20 * MS; // What was due in the warm-up is answered in the window.
 
@@ -116,7 +116,7 @@ class LoadRunTest
     }
 
     @Test
-    void shouldKeepSoManyInFlight()
+    void shouldKeepConfiguredNumberInFlight()
     {
         target.answerNs = 100_000;
 
@@ -200,14 +200,14 @@ class LoadRunTest
     }
 
     @Test
-    void shouldAnswerNothingForAPlanThatOnlyWarmsUp()
+    void shouldReturnNoMeasurementForWarmUpOnlyPlan()
     {
         assertNull(run.run(LoadPlan.closed(4, 1, MS, 0)));
         assertEquals(List.of("begin", "end"), target.calls);
     }
 
     @Test
-    void shouldSplitTheWindowIntoStretchesByWhenRequestsWereDue()
+    void shouldSplitWindowIntoIntervalsByDueTime()
     {
         final Measurement found = run.run(LoadPlan.open(1_000, 1, 0, 200 * MS));
 

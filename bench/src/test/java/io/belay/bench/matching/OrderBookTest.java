@@ -83,7 +83,7 @@ class OrderBookTest
     }
 
     @Test
-    void shouldKeepThePlaceOfAnOrderThatIsPartlyCancelledOrTraded()
+    void shouldKeepPriorityOfPartlyCancelledOrTradedOrder()
     {
         limit(1, BUY, 100, 10);
         limit(2, BUY, 100, 10);

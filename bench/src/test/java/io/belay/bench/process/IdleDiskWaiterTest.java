@@ -24,7 +24,7 @@ class IdleDiskWaiterTest
     private final IdleDiskWaiter disk = new IdleDiskWaiter(() -> nowNs);
 
     @Test
-    void shouldRefuseADirectoryThatIsNotThere()
+    void shouldRejectMissingDirectory()
     {
         assertThrows(IOException.class, () -> new IdleDiskWaiter().await(directory.resolve("none")));
     }
@@ -41,7 +41,7 @@ class IdleDiskWaiterTest
     }
 
     @Test
-    void shouldBeginAnewAfterASlowWrite() throws IOException
+    void shouldRestartWaitAfterSlowWrite() throws IOException
     {
         assertTrue(disk.await(() ->
         {

@@ -27,7 +27,7 @@ class JavaCommandTest
     }
 
     @Test
-    void shouldLeaveOutWhatANodeWouldRefuse()
+    void shouldOmitPropertiesThatNodeWouldReject()
     {
         final JavaCommand java = new JavaCommand("java", List.of("-Dbelay.peers.jar=p.jar"), "belay.jar");
 
@@ -35,7 +35,7 @@ class JavaCommandTest
     }
 
     @Test
-    void shouldStartTheJarItselfWhenItWasStartedSo()
+    void shouldLaunchJarWhenParentWasLaunchedFromJar()
     {
         // Only so do the opens in its manifest count.
         assertEquals(
@@ -44,7 +44,7 @@ class JavaCommandTest
     }
 
     @Test
-    void shouldOpenWhatTheManifestWouldWhenAnotherClassIsRun()
+    void shouldPassManifestAddOpensWhenRunningAnotherClass()
     {
         final JavaCommand command = new JavaCommand("java", List.of("-Xmx1g", "-agentlib:jdwp"), "/x/belay.jar");
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class UntilTest
 {
     @Test
-    void shouldGiveUpWhenTimeIsUp() throws InterruptedException
+    void shouldTimeOut() throws InterruptedException
     {
         assertFalse(Until.holds(1, 1_000_000, () -> false));
     }
@@ -36,13 +36,13 @@ class UntilTest
     }
 
     @Test
-    void shouldLookOnceWhenThereIsNoTime() throws InterruptedException
+    void shouldCheckOnceWithZeroTimeout() throws InterruptedException
     {
         assertTrue(Until.holds(1, -1, () -> true));
     }
 
     @Test
-    void shouldLookUntilConditionHolds() throws InterruptedException
+    void shouldPollUntilConditionHolds() throws InterruptedException
     {
         final AtomicInteger looks = new AtomicInteger();
 

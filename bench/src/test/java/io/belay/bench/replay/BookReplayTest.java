@@ -49,7 +49,7 @@ class BookReplayTest
     }
 
     @Test
-    void shouldExitWith6WhenAFrameIsNoOrderEvent() throws IOException
+    void shouldExitWith6WhenFrameIsNotOrderEvent() throws IOException
     {
         try (AuditedJournal journal = journal())
         {

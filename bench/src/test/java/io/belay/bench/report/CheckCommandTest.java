@@ -50,7 +50,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldRefuseAToleranceThatIsNoPercentage() throws IOException
+    void shouldRejectToleranceThatIsNotAPercentage() throws IOException
     {
         final Path file = write("base", belay(90_000, 10_000));
 
@@ -68,7 +68,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldRefuseRunsThatHaveOnlyFiguresInCommon() throws IOException
+    void shouldRejectRunsWithoutCommonLoadMeasurement() throws IOException
     {
         final Path base = writeAllocating("base", 0, run().add("belay", SampleRun.closed(64, 1), 1, 1, 1, true));
 
@@ -77,7 +77,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldRefuseToCompareOtherProcessorsWithoutTheFloor() throws IOException
+    void shouldRefuseToCompareDifferentCpusWithoutBaseline() throws IOException
     {
         final Path base = write("base", belay(90_000, 10_000));
         final Path now = folder.resolve("now");
@@ -98,7 +98,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldFindNothingWorseInTheSameRun() throws IOException
+    void shouldFindNoRegressionInSameRun() throws IOException
     {
         final Path file = write("base", belay(90_000, 10_000));
 
@@ -107,7 +107,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldSayNoWhenTimesRose() throws IOException
+    void shouldFailWhenLatencyRises() throws IOException
     {
         assertEquals(1, check(write("base", belay(90_000, 10_000)), write("now", belay(101_000, 10_000))));
         assertTrue(out.toString().contains("2 results are worse by more than 10%"), out.toString());
@@ -115,14 +115,14 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldSayNoWhenTheRateFell() throws IOException
+    void shouldFailWhenThroughputFalls() throws IOException
     {
         assertEquals(1, check(write("base", belay(90_000, 10_000)), write("now", belay(90_000, 8900))));
         assertTrue(out.toString().contains("1 result is worse by more than 10%"), out.toString());
     }
 
     @Test
-    void shouldAllowWhatTheToleranceAllows() throws IOException
+    void shouldAcceptChangeWithinTolerance() throws IOException
     {
         final Path base = write("base", belay(90_000, 10_000));
         final Path now = write("now", belay(101_000, 8900));
@@ -141,7 +141,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldBlameBelayWhenOnlyTheFloorBecameFaster() throws IOException
+    void shouldFailWhenOnlyBaselineBecameFaster() throws IOException
     {
         final Path base = write("base", belay(90_000, 10_000).add("floor-sum", ONE, 1, 60_000, 16_000, true));
         final Path now = write("now", belay(90_000, 10_000).add("floor-sum", ONE, 1, 40_000, 25_000, true));
@@ -150,7 +150,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldSayNoWhenARateIsNoLongerHeldWhateverTheTolerance() throws IOException
+    void shouldFailWhenRateIsNoLongerSustainedRegardlessOfTolerance() throws IOException
     {
         final Path base = write("base", run().add("belay", SampleRun.open(5000), 1, 90_000, 5000, true));
         final Path now = write("now", run().add("belay", SampleRun.open(5000), 1, 90_000, 4000, false));
@@ -160,7 +160,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldNotCountADisturbedRoundWhereAnotherIsLeft() throws IOException
+    void shouldIgnoreDisturbedRoundIfAnotherRemains() throws IOException
     {
         final BenchFile two = belay(90_000, 10_000).add("belay", ONE, 2, 900_000, 1000, true).file("run", 2, false);
         final BenchFile disturbed = new BenchFile(two.schema(), two.command(), two.startedAt(), two.profile(), 2, false,
@@ -176,7 +176,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldLeavePeersAlone() throws IOException
+    void shouldIgnoreRegressionsOfPeers() throws IOException
     {
         final Path base = write("base", belay(90_000, 10_000).add("bookkeeper", ONE, 1, 200_000, 5000, true));
         final Path now = write("now", belay(90_000, 10_000).add("bookkeeper", ONE, 1, 900_000, 1000, true));
@@ -186,7 +186,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldSayNoWhenSomethingAllocatesThatDidNot() throws IOException
+    void shouldFailOnNewAllocation() throws IOException
     {
         assertEquals(1, check(writeAllocating("base", 0), writeAllocating("now", 24)));
         assertTrue(out.toString().matches("(?s).*allocated\\.owner +0\\.00 +24\\.0 +- +B  WORSE.*"), out.toString());
@@ -197,7 +197,7 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldNotSayNoWhenFewerThanOneInManyAppendsAllocates() throws IOException
+    void shouldTolerateRareAllocation() throws IOException
     {
         final Path base = writeAllocating("base", 0.1);
         final Path now = writeAllocating("now", 0.5);
@@ -207,20 +207,20 @@ class CheckCommandTest
     }
 
     @Test
-    void shouldSayNoWhenAFailoverTakesLongerOrLosesAnything() throws IOException
+    void shouldFailWhenFailoverIsSlowerOrLosesData() throws IOException
     {
         assertEquals(1, checkFigure(ChangeGoals.FAILOVER + ChangeGoals.P50, "ms", 600, 700));
         assertEquals(1, checkFigure(ChangeGoals.LOST, "", 0, 1));
     }
 
     @Test
-    void shouldNotJudgeTheFailoversOfAeronCluster() throws IOException
+    void shouldIgnoreFailoversOfAeronCluster() throws IOException
     {
         assertEquals(2, checkFigure(ChangeGoals.CLUSTER + ChangeGoals.P50, "ms", 1_000, 2_000));
     }
 
     @Test
-    void shouldTakeARateThatFellForTheWorseOne() throws IOException
+    void shouldTreatLowerRateAsRegression() throws IOException
     {
         assertEquals(0, checkFigure("catch-up.rate", "/s", 500_000, 600_000));
         assertEquals(1, checkFigure("catch-up.rate", "/s", 600_000, 500_000));

@@ -31,7 +31,7 @@ class HistogramFilesTest
     private Path folder;
 
     @Test
-    void shouldGiveBackEveryValueWhenTheLogIsReadAgain() throws IOException
+    void shouldRoundTripEveryValueThroughLog() throws IOException
     {
         new HistogramFiles(run).write(folder);
 
@@ -70,7 +70,7 @@ class HistogramFilesTest
     }
 
     @Test
-    void shouldTellPercentilesInMicrosecondsAndTheSameCount() throws IOException
+    void shouldWritePercentilesInMicrosecondsWithSameCount() throws IOException
     {
         new HistogramFiles(run).write(folder);
 
@@ -92,7 +92,7 @@ class HistogramFilesTest
     }
 
     @Test
-    void shouldKeepToNamesThatPlottersTakeApart() throws IOException
+    void shouldUseFileNamesThatPlottersCanParse() throws IOException
     {
         for (final Path path : new HistogramFiles(run).write(folder))
         {

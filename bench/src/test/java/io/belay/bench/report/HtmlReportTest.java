@@ -29,7 +29,7 @@ class HtmlReportTest
     private static final int BYTES_MAX = 300_000;
 
     @Test
-    void shouldLetNoTextOfAFileBecomeMarkup() throws IOException, InterruptedException
+    void shouldEscapeTextFromResultFile() throws IOException, InterruptedException
     {
         final String evil = "</script><script>alert(\"&\")</script><b>\u2028";
         final BenchFile run = new SampleRun(1, SampleRun.START)
@@ -48,7 +48,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldStandWhenNothingWasMeasured() throws IOException, InterruptedException
+    void shouldRenderWithoutMeasurements() throws IOException, InterruptedException
     {
         final String shown = show(new HtmlReport(new SampleRun(1, SampleRun.START).file("compare", 0, true), List.of()));
 
@@ -58,7 +58,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldNeedNothingFromAnywhere()
+    void shouldBeSelfContained()
     {
         for (final BenchFile run : List.of(SampleRun.compare(1, 2), SampleRun.sweep(1)))
         {
@@ -82,7 +82,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldSayInOneLineWhatWasMissed()
+    void shouldSummarizeMissedGoalsInOneLine()
     {
         final SampleRun sample = new SampleRun(5, SampleRun.START);
         sample.add("belay", SampleRun.closed(1, 1), 1, 200_000, 5000, true);
@@ -101,7 +101,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldNameTheHighestRateThatWasHeld()
+    void shouldShowHighestSustainedRate()
     {
         final Headline verdict = Headline.of(new Run(SampleRun.sweep(1)));
 
@@ -111,7 +111,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldCallASingleMeasurementInvalidWhenItsRateWasMissed()
+    void shouldMarkSingleMeasurementInvalidWhenRateWasMissed()
     {
         final Headline verdict = Headline.of(new Run(new SampleRun(1, SampleRun.START)
             .add("belay", SampleRun.open(5000), 1, 90_000, 4000, false).file("latency", 1, false)));
@@ -122,7 +122,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldSayThatOthersTookPartOfTheMachine() throws IOException, InterruptedException
+    void shouldReportCpuUsedByOtherProcesses() throws IOException, InterruptedException
     {
         final BenchFile quiet = SampleRun.compare(1, 1);
         final Measurement first = quiet.measurements().get(0);
@@ -146,7 +146,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldLoseNoPeakWhenThereAreMoreStretchesThanPixels() throws IOException, InterruptedException
+    void shouldPreservePeaksWhenIntervalsOutnumberPixels() throws IOException, InterruptedException
     {
         final List<IntervalFigures> intervals = new ArrayList<>();
         for (int i = 0; i < 1000; i++)
@@ -176,7 +176,7 @@ class HtmlReportTest
     }
 
     @Test
-    void shouldGiveNoRatioToWhatStoresNothing() throws IOException, InterruptedException
+    void shouldShowNoRatioForNonPersistentSystem() throws IOException, InterruptedException
     {
         final String html = show(new HtmlReport(SampleRun.compare(1, 3), List.of()));
 

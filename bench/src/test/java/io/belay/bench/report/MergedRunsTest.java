@@ -41,7 +41,7 @@ class MergedRunsTest
     }
 
     @Test
-    void shouldCountTheRoundsOn()
+    void shouldRenumberRoundsConsecutively()
     {
         final BenchFile merged = MergedRuns.of(runs(first, second)).file();
 
@@ -81,7 +81,7 @@ class MergedRunsTest
 
     @ParameterizedTest
     @ValueSource(strings = {"changes", "recovery", "fanout", "of-a-later-version"})
-    void shouldKeepTheGoalsOfARunThatIsNoComparison(final String command)
+    void shouldKeepGoalsOfNonComparisonRun(final String command)
     {
         final BenchFile run = restartOf(command, 1.5);
 
@@ -125,7 +125,7 @@ class MergedRunsTest
     }
 
     @Test
-    void shouldSayWhatDiffersWhenRunsAreOfDifferentMachines()
+    void shouldReportDifferencesBetweenMachines()
     {
         final Environment here = second.environment();
         final Environment there = new Environment(4, here.cpuModel(), here.memoryBytes(), here.kernel(),
@@ -145,7 +145,7 @@ class MergedRunsTest
     }
 
     @Test
-    void shouldRemarkNothingWhenThereIsOneRun()
+    void shouldAddNoRemarksForSingleRun()
     {
         assertEquals(List.of(), MergedRuns.of(runs(first)).remarks());
     }

@@ -83,7 +83,7 @@ class PageInBrowserTest
 
     @ParameterizedTest
     @ValueSource(ints = {1280, 390, 360})
-    void shouldShowTheFiguresOfTheRunAtTheWidthOf(final int width) throws IOException, InterruptedException
+    void shouldRenderResultsAtEachWindowWidth(final int width) throws IOException, InterruptedException
     {
         final BenchFile run = SampleRun.compare(11, 3);
         final JsonObject seen = see(run, width);

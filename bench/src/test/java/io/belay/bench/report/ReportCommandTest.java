@@ -44,7 +44,7 @@ class ReportCommandTest
     }
 
     @Test
-    void shouldRefuseAFileThatIsNoneOfBelayBenchAndWriteNothing() throws IOException
+    void shouldRejectUnrelatedFileAndWriteNothing() throws IOException
     {
         final Path html = folder.resolve("page.html");
         final Path foreign = Files.writeString(folder.resolve("foreign.json"), "{\"a\": 1}");
@@ -92,7 +92,7 @@ class ReportCommandTest
     }
 
     @Test
-    void shouldGiveTheSameRunBackWhenItsMergedFileIsReadAgain() throws IOException
+    void shouldRoundTripMergedFile() throws IOException
     {
         final Path json = folder.resolve("merged.json");
         run(first, second, "--json", json.toString());

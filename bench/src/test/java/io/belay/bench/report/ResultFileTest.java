@@ -29,7 +29,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldNameTheFileWhenItIsNotThere()
+    void shouldReportMissingFile()
     {
         assertRefused("does not exist");
     }
@@ -51,7 +51,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoText() throws IOException
+    void shouldRejectBinaryFile() throws IOException
     {
         Files.write(file, new byte[] {(byte)0xC3, 0x28, (byte)0xFF, (byte)0xFE});
 
@@ -59,7 +59,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldRefuseJsonOfSomebodyElse() throws IOException
+    void shouldRejectUnrelatedJson() throws IOException
     {
         Files.writeString(file, "{\"results\": []}");
         assertRefused("has no schema");
@@ -69,7 +69,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldSayWhichSchemaItReadsWhenAFileHasANewerOne() throws IOException
+    void shouldReportSupportedSchemaForNewerFile() throws IOException
     {
         Files.writeString(file, "{\"schema\": \"belay.bench/2\"}");
 
@@ -91,7 +91,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldRefuseAFileWhoseNumbersAreNone() throws IOException
+    void shouldRejectInvalidNumbers() throws IOException
     {
         Files.writeString(file, "{\"schema\": \"belay.bench/1\", \"measurements\": [{\"round\": \"one\"}]}");
 
@@ -99,7 +99,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldRefuseAMeasurementOfNothing() throws IOException
+    void shouldRejectMeasurementWithoutSystemOrLoad() throws IOException
     {
         Files.writeString(file, "{\"schema\": \"belay.bench/1\", \"measurements\": [{\"round\": 1}]}");
 
@@ -107,7 +107,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldSayWhoseHistogramIsDamaged() throws IOException
+    void shouldIdentifyCorruptHistogram() throws IOException
     {
         Files.writeString(file, """
             {"schema": "belay.bench/1", "measurements": [
@@ -118,7 +118,7 @@ class ResultFileTest
     }
 
     @Test
-    void shouldReadWhatLeavesListsOut() throws IOException
+    void shouldReadFileWithOmittedLists() throws IOException
     {
         Files.writeString(file, """
             {"schema": "belay.bench/1", "measurements": [

@@ -19,7 +19,7 @@ class BenchJsonTest
 
     /** Gson wraps what a writer throws once a result is longer than its buffer. */
     @Test
-    void shouldSayThatALongResultCannotBeWritten()
+    void shouldReportWriteFailureOfLargeResult()
     {
         final Path full = Path.of("/dev/full");
         final IOException ex =

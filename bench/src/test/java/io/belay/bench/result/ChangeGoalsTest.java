@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 class ChangeGoalsTest
 {
     @Test
-    void shouldSayOfEachRowThatNothingWasMeasured()
+    void shouldMarkEachRowAsNotMeasured()
     {
         assertTrue(rows().stream().allMatch((row) -> "unknown".equals(row.met()) && null != row.note()));
     }
 
     @Test
-    void shouldMissARowThatMustBeNoneWhenThereIsOne()
+    void shouldMissZeroToleranceGoalOnOneOccurrence()
     {
         assertEquals("missed", row("missing on a disk", figure(ChangeGoals.LOST, 1)).met());
         assertEquals("aim", row("missing on a disk", figure(ChangeGoals.LOST, 0)).met());
@@ -26,7 +26,7 @@ class ChangeGoalsTest
     }
 
     @Test
-    void shouldHoldAFailoverAgainstThatOfAeronClusterWhenBothWereMeasured()
+    void shouldCompareFailoverWithAeronClusterWhenBothWereMeasured()
     {
         final Figure own = figure(ChangeGoals.FAILOVER + ChangeGoals.P50, 600);
 

@@ -21,7 +21,7 @@ class GoalsTest
     private boolean isQuick;
 
     @Test
-    void shouldCallEveryRowUnknownWhenNothingWasMeasured()
+    void shouldReportEveryRowUnknownWithoutMeasurements()
     {
         for (final Goal row : goals().rows())
         {
@@ -34,7 +34,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldCompareNothingWhenTheTwoWereNeverInOneRound()
+    void shouldNotCompareSystemsWithoutCommonRound()
     {
         times("belay", ONE, 1, 100, 200);
         times("nio-pair", ONE, 2, 100, 200);
@@ -84,7 +84,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldTakeTheMeanOfTheTwoInTheMiddleWhenRoundsAreEven()
+    void shouldAverageMiddleTwoValuesForEvenRoundCount()
     {
         ratio(1, 100, 100);
         ratio(2, 120, 100);
@@ -95,7 +95,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldTakeTheMeanWhenARoundMeasuredTheFloorBeforeAndAfter()
+    void shouldAverageBaselineMeasuredBeforeAndAfterRound()
     {
         times("nio-pair", ONE, 1, 80, 80);
         times("belay", ONE, 1, 150, 150);
@@ -105,7 +105,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldMeetMustAndAimAtTheBoundItselfAndMissBeyond()
+    void shouldTreatRequiredAndAspirationalBoundsAsInclusive()
     {
         assertEquals("aim", metAt(105));
         assertEquals("must", metAt(106));
@@ -114,7 +114,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldWantRatesHighAndTimesLow()
+    void shouldPreferHighRatesAndLowLatencies()
     {
         rate("belay", MANY, 1, 360_000);
         rate("aeron-cluster-1", MANY, 1, 100_000);
@@ -168,7 +168,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldJudgeTheThreadThatAllocatesMost()
+    void shouldEvaluateThreadThatAllocatesMost()
     {
         figure("allocated.client", 1, 0);
         figure("allocated.owner", 1, 24);
@@ -181,7 +181,7 @@ class GoalsTest
     }
 
     @Test
-    void shouldTellAnIdleNodesMemoryInMegabytes()
+    void shouldReportIdleNodeMemoryInMegabytes()
     {
         figure(Goals.IDLE_MEMORY, 1, 110e6);
 

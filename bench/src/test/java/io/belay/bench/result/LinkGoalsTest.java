@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class LinkGoalsTest
 {
     @Test
-    void shouldNotJudgeAFloodThatWasTooWeak()
+    void shouldNotEvaluateFloodThatWasTooWeak()
     {
         assertEquals("unknown", floodGoal(30_000).met());
         assertEquals("only 30,000 datagrams/s were sent", floodGoal(30_000).note());

@@ -16,7 +16,7 @@ class SystemOptionsTest
     }
 
     @Test
-    void shouldMeasureWhatTheMachineGetsByDefault()
+    void shouldMeasureDefaultProfileOfMachine()
     {
         final String profile = DriverProfile.ofMachine().profileName();
         assertEquals(profile, parsed().profile());
@@ -24,7 +24,7 @@ class SystemOptionsTest
     }
 
     @Test
-    void shouldAdviseADriverInsideTheNodeOnFewCoresOnlyAndYieldToAnOption()
+    void shouldRecommendEmbeddedDriverOnlyWhenFrugalUnlessOverridden()
     {
         assertEquals(List.of("belay.driver.profile=dev"), advised("--profile", "dev"));
         assertEquals(List.of("belay.driver.embedded=true", "belay.driver.profile=frugal"), advised("--profile", "frugal"));
@@ -38,7 +38,7 @@ class SystemOptionsTest
     }
 
     @Test
-    void shouldHaveFrugalNodesBesideAFrugalDriver()
+    void shouldUseFrugalNodesWithFrugalDriver()
     {
         assertEquals(
             List.of("belay.threading=DEDICATED", "belay.driver.profile=frugal"),

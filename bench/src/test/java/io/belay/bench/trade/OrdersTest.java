@@ -39,7 +39,7 @@ class OrdersTest
     }
 
     @Test
-    void shouldCountTheTimeFromWhenAnEventWasDueHoweverLateItIs()
+    void shouldMeasureLatencyFromDueTimeHoweverLate()
     {
         final Orders orders = orders(0, OrderEvent.LENGTH);
         final long startNs = System.nanoTime() + MS;
@@ -54,7 +54,7 @@ class OrdersTest
     }
 
     @Test
-    void shouldNotMakeUpForALongPauseWhereEventsMayMove()
+    void shouldNotCatchUpAfterLongPauseWhenScheduleMaySlip()
     {
         final Orders orders = orders(10 * MS, OrderEvent.LENGTH);
         final long nowNs = System.nanoTime() + 500 * MS;
@@ -65,7 +65,7 @@ class OrdersTest
     }
 
     @Test
-    void shouldAttachBytesWhereThereIsRoom()
+    void shouldAddAttachmentsUpToLengthLimit()
     {
         final Orders orders = orders(0, 100);
         final long nowNs = System.nanoTime();

@@ -67,7 +67,7 @@ class UnresolvedAppendsTest
     }
 
     @Test
-    void shouldSendAgainInOrderUntilAllIsKnown()
+    void shouldResendInOrderUntilAllOutcomesAreKnown()
     {
         final UnresolvedAppends open = new UnresolvedAppends(history);
         final int first = sent(1);
@@ -91,7 +91,7 @@ class UnresolvedAppendsTest
     }
 
     @Test
-    void shouldSendAgainWhatAnEarlierProcessHasLeft()
+    void shouldResendUnresolvedAppendsOfEarlierProcess()
     {
         final UnresolvedAppends earlier = new UnresolvedAppends(history);
         ended(earlier, sent(1), AppendState.DURABLE);

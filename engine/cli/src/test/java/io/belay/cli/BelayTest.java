@@ -63,13 +63,13 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenNothingIsAskedFor()
+    void shouldExitWithUsageErrorWithoutCommand()
     {
         assertRefusal(ExitCodes.USAGE, "Usage: belay");
     }
 
     @Test
-    void shouldSuggestWhatWasMeantWhenACommandIsUnknown()
+    void shouldSuggestSimilarCommandForUnknownOne()
     {
         assertRefusal(ExitCodes.USAGE, "belay node", "nod", "alpha.properties");
     }
@@ -83,7 +83,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenAnArgumentIsMissingOrWrong()
+    void shouldExitWithUsageErrorOnMissingOrInvalidArgument()
     {
         assertRefusal(ExitCodes.USAGE, "FILE", "node");
         assertRefusal(ExitCodes.USAGE, "--market", "append");
@@ -108,7 +108,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenNoNodeCanHaveAName()
+    void shouldExitWithUsageErrorOnInvalidNodeName()
     {
         final String name = "n".repeat(100_000);
         for (final String[] args : new String[][]{
@@ -122,7 +122,7 @@ class BelayTest
 
     @Test
     @Timeout(value = 25, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldSaySoonThatNoDriverIsThereThoughAChangeMayTakeLonger()
+    void shouldReportMissingDriverBeforeChangeTimeout()
     {
         for (final String[] command : new String[][]{
             {"promote", "--market", "A"}, {"handover", "--market", "A", "--to", "beta"},
@@ -136,7 +136,7 @@ class BelayTest
     }
 
     @Test
-    void shouldHelpWithACommandThoughOnlyOneIsLoaded()
+    void shouldShowCommandHelpWithLazyLoading()
     {
         final StringWriter out = new StringWriter();
         final String[] args = {"help", "append"};
@@ -145,7 +145,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenTheConfigurationIsWrong() throws IOException
+    void shouldExitWithUsageErrorOnInvalidConfiguration() throws IOException
     {
         final Path file = Files.writeString(
             folder.resolve("alpha.properties"), "belay.node=alpha\nbelay.node.alpha.id=0");
@@ -158,7 +158,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUnreachableWhenNoNodeHasRunThere()
+    void shouldExitUnreachableWhenNoNodeHasUsedDirectory()
     {
         assertRefusal(ExitCodes.UNREACHABLE, "belay: no node has run in " + folder, "status", folder.toString());
         final String none = folder.resolve("none").toString();
@@ -167,7 +167,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerPreconditionWhenTheLinesAreNotThere()
+    void shouldFailPreconditionWhenInputFileIsMissing()
     {
         final Path file = folder.resolve("lines");
         assertRefusal(ExitCodes.PRECONDITION, "belay: no such file or directory: " + file,
@@ -175,7 +175,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerPreconditionWhenTheLinesAreAFolder()
+    void shouldFailPreconditionWhenInputIsDirectory()
     {
         assertRefusal(ExitCodes.PRECONDITION, folder + ": is a directory",
             "append", "--market", "A", "--aeron-dir", folder.toString(), folder.toString());
@@ -183,7 +183,7 @@ class BelayTest
 
     /** Whoever goes to other machines alone brings its own driver where none runs. That it cannot start, no retry mends. */
     @Test
-    void shouldAnswerPreconditionWhenItsOwnDriverIsRefused() throws IOException
+    void shouldFailPreconditionWhenEmbeddedDriverCannotStart() throws IOException
     {
         final byte[] ofAnotherAeron = new byte[1 << 20];
         ofAnotherAeron[2] = 7;
@@ -230,7 +230,7 @@ class BelayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenTheConfigurationIsAFolderOrHoldsAKeyTwice() throws IOException
+    void shouldExitWithUsageErrorWhenConfigurationIsDirectoryOrHasDuplicateKey() throws IOException
     {
         assertRefusal(ExitCodes.USAGE,
             "cannot read the property file " + folder + ": the path is a directory", "node", folder.toString());
@@ -241,7 +241,7 @@ class BelayTest
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "append", "read", "status", "driver", "dump", "tail", "replay", "diff", "export", "verify"})
-    void shouldTellEachCommandsUsageWhenAsked(final String command)
+    void shouldPrintUsageOfEachCommand(final String command)
     {
         for (final String[] args : List.of(new String[]{command, "--help"}, new String[]{"help", command}))
         {
@@ -253,7 +253,7 @@ class BelayTest
     }
 
     @Test
-    void shouldEndWithWhoeverReadsItsOutputOnlyWhenThatIsWhatItIsFor()
+    void shouldExitOnClosedOutputOnlyForStreamingCommands()
     {
         assertFalse(Belay.exitsWhenOutputCloses());
         assertFalse(Belay.exitsWhenOutputCloses("node", "alpha.properties"));
@@ -293,7 +293,7 @@ class BelayTest
     }
 
     @Test
-    void shouldPrintEachKeyWithWhereItCameFromInTheFormOfAPropertyFile() throws IOException
+    void shouldPrintEachKeyWithOriginInPropertiesFormat() throws IOException
     {
         final Path file = Files.writeString(folder.resolve("alpha.properties"), """
             belay.node.alpha.id=1
@@ -326,7 +326,7 @@ class BelayTest
     }
 
     @Test
-    void shouldTellItsVersion()
+    void shouldPrintVersion()
     {
         final CommandRun run = CommandRun.of("--version");
         assertEquals(ExitCodes.OK, run.code());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class TimestampingOutputStreamTest
 {
     @Test
-    void shouldPutTheTimeBeforeEachLineButThoseThatGoOnWithOne()
+    void shouldTimestampEachLineExceptContinuations()
     {
         final ByteArrayOutputStream written = new ByteArrayOutputStream();
         final long[] now = {1_795_253_400_000L};

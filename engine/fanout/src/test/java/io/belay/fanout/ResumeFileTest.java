@@ -58,7 +58,7 @@ class ResumeFileTest
     }
 
     @Test
-    void shouldRefuseWhatKeepsNothingAndWhatIsNoPlace() throws IOException
+    void shouldRejectDeviceFileAndMalformedPosition() throws IOException
     {
         assertTrue(assertThrows(ReaderException.class, () -> ResumeFile.open(Path.of("/dev/null"))).getMessage()
             .endsWith("/dev/null is a device or a pipe, which cannot store positions: specify a regular file"));

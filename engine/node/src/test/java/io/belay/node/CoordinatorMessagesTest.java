@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class CoordinatorMessagesTest
 {
     @Test
-    void shouldCountOnlyWhatAsksForAction()
+    void shouldDistinguishRoutineFromActionableErrors()
     {
         assertTrue(NodeCoordinator.isRoutine(new AeronException("leader heartbeat timeout", AeronException.Category.WARN)));
         assertTrue(NodeCoordinator.isRoutine(new AeronException("existing publication has clashing sessionId=8222722")));
@@ -18,7 +18,7 @@ class CoordinatorMessagesTest
     }
 
     @Test
-    void shouldSayWhatToDoBeforeAeronsWords()
+    void shouldPutRemedyBeforeAeronMessage()
     {
         assertEquals("coordinator c1 is out of space on its disk or in /dev/shm: free some space (insufficient usable storage)",
             NodeCoordinator.inWords("c1", new AeronException("insufficient usable storage")));

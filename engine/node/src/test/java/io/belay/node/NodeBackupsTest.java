@@ -162,7 +162,7 @@ class NodeBackupsTest
     }
 
     @Test
-    void shouldNotCallABackupCurrentAtANodeThatSeesNoCommits() throws IOException
+    void shouldNotReportBackupAsCurrentAtNodeThatSeesNoCommits() throws IOException
     {
         after(NOW, true, CURRENT);
 

@@ -38,7 +38,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseWhenItIsNotSaidWhichNodeThisIs()
+    void shouldRejectMissingLocalNodeName()
     {
         assertEquals("'belay.node' is not set; it has no default", refusal(new ConfigText().without("belay.node")));
         assertEquals("'belay.node=gamma' (properties) is not one of the configured nodes: alpha, beta",
@@ -46,7 +46,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseWhenHalfANodeIsConfigured()
+    void shouldRejectIncompleteNodeDefinition()
     {
         assertEquals("'belay.node.beta.id' is not set; it has no default",
             refusal(new ConfigText().without("belay.node.beta.id")));
@@ -65,7 +65,7 @@ class NodeConfigTest
 
     /** Whoever may append would reach what nodes say to each other. */
     @Test
-    void shouldRefuseAPlaceForClientsThatIsNoneOrAnothers()
+    void shouldRejectInvalidOrDuplicateClientEndpoint()
     {
         assertEquals("'belay.node.beta.clients=9003' (properties) is not host:port with a port from 1 to 65535",
             refusal(new ConfigText().with("belay.node.beta.clients", "9003")));
@@ -125,7 +125,7 @@ class NodeConfigTest
         "belay.idle.strategy,sleep,not one of adaptive",
         "belay.driver.profile,fast,not one of dev",
         "belay.driver.embedded,maybe,neither true nor false"})
-    void shouldNameKeyAndReasonWhenAValueCannotBe(final String key, final String value, final String reason)
+    void shouldReportKeyAndReasonForInvalidValue(final String key, final String value, final String reason)
     {
         final String message = refusal(new ConfigText().with(key, value));
         assertTrue(message.startsWith("'" + key + "=" + value + "' (properties) "), message);
@@ -149,7 +149,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseANodeNameThatNoCounterCouldShow()
+    void shouldRejectOverlongNodeName()
     {
         for (final int length : new int[]{65, 100_000})
         {
@@ -168,20 +168,20 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldTakeACommaBehindTheLastMarket()
+    void shouldAcceptTrailingCommaInMarketList()
     {
         assertEquals(2, new ConfigText().with("belay.markets", "A, B ,").read().markets().size());
     }
 
     @Test
-    void shouldTakeAShortTimeoutWhereTheDriverIsQuickerToo()
+    void shouldAcceptShortDriverTimeoutWithShortTimerInterval()
     {
         assertEquals(300_000_000, new ConfigText()
             .with("belay.driver.timeout", "300ms").with("aeron.timer.interval", "100ms").read().driverTimeoutNs());
     }
 
     @Test
-    void shouldSayWhenTheProfileOfADriverHasNoEffect()
+    void shouldWarnWhenDriverProfileHasNoEffect()
     {
         final Settings settings = new ConfigText().with("belay.driver.profile", "low-latency").settings();
         NodeConfig.from(settings);
@@ -191,7 +191,7 @@ class NodeConfigTest
 
     /** Such a file started a node before, too. */
     @Test
-    void shouldSayThatAMarketWithoutAStandbyHasNoneToLose()
+    void shouldWarnThatStandbyLossPolicyHasNoEffectAtW1()
     {
         final Settings settings = new ConfigText()
             .with("belay.market.BTC-USD.w", "1").with("belay.market.BTC-USD.standby.lost", "DEGRADE").settings();
@@ -201,7 +201,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseToDegradeAMarketThatStops()
+    void shouldRejectDegradeSettingWithStopPolicy()
     {
         assertEquals("'belay.market.degrade.after=7s' (properties) is set, but market 'BTC-USD' stops when its standby is " +
             "lost: set standby.lost=DEGRADE too, or neither",
@@ -209,7 +209,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseToFailOverWhereTheOwnerMayGoOnAlone()
+    void shouldRejectAutomaticFailoverWhenOwnerMayRunDegraded()
     {
         assertEquals("'belay.market.failover.after=1s' (properties) is set, but the owner of market 'BTC-USD' may run " +
             "degraded, so its standby may not take over: set belay.market.standby.lost=STOP, or remove this setting",
@@ -218,7 +218,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseToLeaveItToCoordinatorsWhoAreNotNamedOrHaveNothingToDecide()
+    void shouldRejectArbiterPolicyWhenCoordinatorsAreMissingOrHaveNothingToDecide()
     {
         final ConfigText text = new ConfigText().with("belay.market.standby.lost", "ARBITER");
         assertEquals("'belay.market.standby.lost=ARBITER' (properties) requires coordinators to decide which node may run " +
@@ -263,7 +263,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldLetEitherNodeGoOnAloneWhereCoordinatorsDecide()
+    void shouldLetEitherNodeRunDegradedWithCoordinators()
     {
         final MarketDefinition market = new ConfigText()
             .with("belay.market.standby.lost", "arbiter").with("belay.coordination.members", "c1@a:1").read().markets().get(0);
@@ -274,7 +274,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseToTakeAnOwnerForDeadThatHasMissedOneHeartbeat()
+    void shouldRejectFailoverTimeoutBelowThreeHeartbeats()
     {
         assertEquals("'belay.market.failover.after=200ms' (properties) is less than three heartbeat intervals of 100ms; use 0 " +
             "to disable automatic failover", refusal(new ConfigText().with("belay.market.failover.after", "200ms")));
@@ -292,7 +292,7 @@ class NodeConfigTest
         "belay.markets=A,B belay.market.A.replace.after=48h belay.node.gamma.id=3 belay.node.gamma.endpoint=c:1",
         "belay.coordination.members=c1@a:1 belay.market.standby.lost=ARBITER belay.coordination.member=c1",
         "belay.dir=/data/disk\\ belay.journal.retention.age=2h belay.journal.write.mode=queue"})
-    void shouldReadWhatItLists(final String changes, @TempDir final Path folder) throws IOException
+    void shouldRoundTripThroughSettingsListing(final String changes, @TempDir final Path folder) throws IOException
     {
         final ConfigText text = new ConfigText();
         for (final String change : changes.isEmpty() ? new String[0] : changes.split(" ", -1))
@@ -339,7 +339,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldRefuseAStandbyThatWDoesNotCallFor()
+    void shouldRejectStandbyInconsistentWithW()
     {
         assertEquals("'belay.market.standby' is not set, but market 'BTC-USD' has W=2",
             refusal(new ConfigText().without("belay.market.standby")));
@@ -348,7 +348,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldTakeOneMarketOutOfWhatIsSaidForAll()
+    void shouldLetW1MarketOptOutOfDefaultStandby()
     {
         final NodeConfig config = new ConfigText().with("belay.market.BTC-USD.w", "1").read();
         assertEquals(1, config.markets().get(0).w());
@@ -370,7 +370,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldTakeEveryLengthOfFrameThatItAllows()
+    void shouldAcceptEveryAllowedFrameLength()
     {
         // Whatever passes here must open a journal and fit the streams, or the refusal comes with a stack trace.
         for (final String length : new String[]{"1", "64k", "1m"})
@@ -385,7 +385,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldLetAMarketsOwnKeysWin()
+    void shouldPreferPerMarketKeys()
     {
         final NodeConfig config = new ConfigText()
             .with("belay.markets", "A, B, C")
@@ -402,7 +402,7 @@ class NodeConfigTest
     }
 
     @Test
-    void shouldHaveOneThreadThatSleepsWhenFrugalUnlessItIsToldOtherwise()
+    void shouldDefaultToOneBlockingThreadWhenFrugal()
     {
         final ConfigText frugal = new ConfigText().with("belay.driver.profile", "frugal");
         assertEquals(NodeConfig.Threading.SHARED, frugal.read().threading());

@@ -55,7 +55,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldNameTheFileWhenItIsNotThere()
+    void shouldReportMissingFile()
     {
         final Path file = folder.resolve("missing.properties");
         final String message = refusal(() -> Settings.load(List.of(file), Map.of(), new Properties()));
@@ -71,7 +71,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldRefuseAFileInWhichAKeyStandsTwice() throws IOException
+    void shouldRejectDuplicateKeyInFile() throws IOException
     {
         for (final String text : List.of("belay.a=1\nbelay.b=2\nbelay.a=1\n", "belay.a: 1\n  belay.a  3"))
         {
@@ -89,7 +89,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldSayWhichKeyIsMissingWhenThereIsNoDefault()
+    void shouldReportMissingRequiredKey()
     {
         assertEquals("'belay.a' is not set; it has no default",
             refusal(() -> Settings.of(new Properties()).text("belay.a", null)));
@@ -101,7 +101,7 @@ class SettingsTest
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "1.5", "0x10", "9223372036854775808", "1k"})
-    void shouldRefuseACountWhenItIsNoWholeNumber(final String text)
+    void shouldRejectNonIntegerCount(final String text)
     {
         assertEquals("'belay.a=" + text + "' (properties) is not a whole number",
             refusal(() -> of("belay.a", text).count("belay.a", "1", 0, 10)));
@@ -117,7 +117,7 @@ class SettingsTest
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "-1", "1 MiB", "1t", "9999999999999g", "m", "1.5m"})
-    void shouldRefuseASizeWhenItIsNone(final String text)
+    void shouldRejectMalformedSize(final String text)
     {
         assertEquals("'belay.a=" + text + "' (properties) is not a size such as 64k, 16m or 1g",
             refusal(() -> of("belay.a", text).sizeBytes("belay.a", "1", 0, Long.MAX_VALUE)));
@@ -133,14 +133,14 @@ class SettingsTest
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "5 ms", "1w", "s", "1", "00", "-1s", "1.5s"})
-    void shouldRefuseADurationWhenItIsNone(final String text)
+    void shouldRejectMalformedDuration(final String text)
     {
         assertEquals("'belay.a=" + text + "' (properties) is not a number with a unit: ns, us, ms, s, m, h or d, as in " +
             "100us, 5ms or 2h", refusal(() -> of("belay.a", text).durationNs("belay.a", "1s", 0, Long.MAX_VALUE)));
     }
 
     @Test
-    void shouldTakeZeroWithoutAUnit()
+    void shouldAcceptZeroWithoutUnit()
     {
         assertEquals(0, of("belay.a", "0").durationNs("belay.a", "1s", 0, Long.MAX_VALUE));
     }
@@ -194,7 +194,7 @@ class SettingsTest
         "Aeron.dir,aeron.dir",
         "agrona.disable.bound.checks,agrona.disable.bounds.checks",
         "other.key,"})
-    void shouldRefuseAKeyThatIsNobodysInAFileAndOnTheCommandLine(final String key, final String meant) throws IOException
+    void shouldRejectUnknownKeyInFileAndOnCommandLine(final String key, final String meant) throws IOException
     {
         final Path file = Files.writeString(folder.resolve("a.properties"), key + "=1\n");
         final Settings ofFile = Settings.load(List.of(file), Map.of(), new Properties());
@@ -209,7 +209,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldLeaveThePropertiesOfTheProcessAlone()
+    void shouldIgnoreUnrelatedSystemProperties()
     {
         final Properties system = new Properties();
         system.setProperty("java.version", "17");
@@ -224,7 +224,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldFindLettersThatGotMixedUpAmongWhatOthersSetToo()
+    void shouldDetectTransposedPrefixInSystemPropertiesAndEnvironment()
     {
         final Properties system = new Properties();
         system.setProperty("belya.market.w", "1");
@@ -245,7 +245,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldOnlyWarnOfWhatANewerAeronMayKnow() throws IOException
+    void shouldOnlyWarnOfUnknownAeronKey() throws IOException
     {
         final Path file = Files.writeString(
             folder.resolve("a.properties"), "aeron.sender.cpu.affinity=3\nagrona.disable.bounds.checks=true\n");
@@ -266,7 +266,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldSayWhenAVariableMakesItAnotherNodeThanItsFileOrGivesItAnotherJournal() throws IOException
+    void shouldWarnWhenEnvironmentOverridesNodeNameOrDirectory() throws IOException
     {
         final Path file = Files.writeString(folder.resolve("beta.properties"), "belay.node=beta\nbelay.dir=/b\n");
         final Map<String, String> environment = Map.of("BELAY_NODE", "alpha", "BELAY_DIR", "/a");
@@ -282,7 +282,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldPutNothingInPlaceOfAVariable()
+    void shouldRejectUnexpandedVariablesAndTilde()
     {
         assertEquals("'belay.a=${HOST}:9001' (properties) contains a variable reference, which is not expanded; write the " +
             "value itself", refusal(() -> of("belay.a", "${HOST}:9001").text("belay.a", null)));
@@ -293,7 +293,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldNameEnvironmentVariablesThatAreNoKey()
+    void shouldReportUnknownEnvironmentVariables()
     {
         final Settings settings = Settings.load(List.of(),
             Map.of("BELAY_HOME", "/opt", "BELAY_HEARTBEET", "1", "BELAY_DIR", "x", "BELAY_PORT_8080_TCP_ADDR", "y"),
@@ -309,7 +309,7 @@ class SettingsTest
     }
 
     @Test
-    void shouldLetTheNearestToTheHandWin() throws IOException
+    void shouldApplySourcesInOrderOfPrecedence() throws IOException
     {
         final Path first = Files.writeString(folder.resolve("first.properties"),
             "belay.a=first\nbelay.b=first\nbelay.c.d=first\nbelay.e=first\naeron.x=first\n");
@@ -330,7 +330,7 @@ class SettingsTest
 
     @ParameterizedTest
     @CsvSource({"belay.a,first.properties", "belay.b,environment variable BELAY_B", "belay.c,-D"})
-    void shouldSayWhereAWrongValueCameFrom(final String key, final String origin) throws IOException
+    void shouldReportOriginOfInvalidValue(final String key, final String origin) throws IOException
     {
         final Path file = Files.writeString(folder.resolve("first.properties"), "belay.a=x\nbelay.b=y\nbelay.c=z\n");
         final Properties system = new Properties();

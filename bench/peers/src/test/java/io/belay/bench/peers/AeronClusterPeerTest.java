@@ -39,7 +39,7 @@ class AeronClusterPeerTest
     }
 
     @Test
-    void shouldAnswerEachMessageOnceAndInOrderAlsoAfterARest() throws IOException
+    void shouldAcknowledgeEachMessageOnceInOrderEvenAfterIdlePeriod() throws IOException
     {
         try (AeronClusterPeer peer = open(256))
         {

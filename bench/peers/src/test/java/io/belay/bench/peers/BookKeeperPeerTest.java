@@ -27,7 +27,7 @@ class BookKeeperPeerTest
     private final InOrder load = new InOrder();
 
     @Test
-    void shouldRefuseAnEntryWithoutRoomForItsNumber()
+    void shouldRejectEntryTooShortForSequenceNumber()
     {
         final String message = assertThrows(LoadException.class, () -> open(7).close()).getMessage();
 

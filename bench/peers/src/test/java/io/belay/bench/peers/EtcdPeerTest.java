@@ -33,7 +33,7 @@ class EtcdPeerTest
     private final InOrder load = new InOrder();
 
     @Test
-    void shouldSayThatAMemberHasEnded()
+    void shouldReportExitedMember()
     {
         final String message = assertThrows(LoadException.class, () -> open("false", "1", "PUT").close()).getMessage();
 
@@ -42,7 +42,7 @@ class EtcdPeerTest
 
     @ParameterizedTest
     @CsvSource({"1,PUT", "3,TRANSACTION", "1,GET", "1,WATCHED_PUT"})
-    void shouldAnswerEachRequestAndLeaveNoMember(final String members, final String request) throws InterruptedException
+    void shouldCompleteEachRequestAndStopAllMembers(final String members, final String request) throws InterruptedException
     {
         assumeTrue(Files.isExecutable(Path.of(ETCD)), "needs Debian's etcd-server");
         try (EtcdPeer peer = open(ETCD, members, request))

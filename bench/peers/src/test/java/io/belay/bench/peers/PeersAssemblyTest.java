@@ -40,7 +40,7 @@ class PeersAssemblyTest
     private Path directory;
 
     @Test
-    void shouldSayWhyAPeerDoesNotComeUp() throws Exception
+    void shouldReportPeerStartupFailure() throws Exception
     {
         final Process process = start("zookeeper");
 
@@ -49,7 +49,7 @@ class PeersAssemblyTest
     }
 
     @Test
-    void shouldEndAndLeaveNothingBehindWhenItsParentDoes() throws Exception
+    void shouldExitAndCleanUpWhenParentExits() throws Exception
     {
         final Process process = start("bookkeeper");
         assertTrue(process.inputReader().lines().anyMatch((line) -> line.startsWith("READY")));
@@ -62,7 +62,7 @@ class PeersAssemblyTest
 
     @ParameterizedTest
     @ValueSource(strings = {"aeron-cluster-0", "bookkeeper"})
-    void shouldMeasureEachLoadThatItIsTold(final String system) throws Exception
+    void shouldMeasureEachRequestedLoad(final String system) throws Exception
     {
         final Process process = start(system);
         process.outputWriter()
@@ -80,7 +80,7 @@ class PeersAssemblyTest
     }
 
     @Test
-    void shouldHoldNothingOfTheProductButWhatTheLoadNeeds() throws IOException
+    void shouldIncludeOnlyProductClassesNeededByLoadGenerator() throws IOException
     {
         try (Stream<Path> jars = Files.list(ASSEMBLY.resolve("lib")))
         {

@@ -46,7 +46,7 @@ class ByteLineReaderTest
     }
 
     @Test
-    void shouldTellOfALineThatIsTooLongAndGoOnBehindIt() throws IOException
+    void shouldReportOversizedLineAndContinue() throws IOException
     {
         assertEquals(List.of("0123456789", "(too long)", "(too long)", "end"),
             lines("0123456789\r\n0123456789a\n" + "x".repeat(200_000) + "\r\nend"));
@@ -54,14 +54,14 @@ class ByteLineReaderTest
     }
 
     @Test
-    void shouldKeepEachByteOfALineButItsEnd() throws IOException
+    void shouldPreserveAllBytesExceptLineTerminator() throws IOException
     {
         assertEquals(List.of("caf\u00E9", "a\rb", "c\r", "", " \t\u0000\u00FF\u0085 ", "last\r"),
             lines("caf\u00E9\na\rb\r\nc\r\r\n\r\n \t\u0000\u00FF\u0085 \nlast\r"));
     }
 
     @Test
-    void shouldCutOffAUtf8MarkOnlyAtTheBeginning() throws IOException
+    void shouldStripUtf8ByteOrderMarkOnlyAtStart() throws IOException
     {
         final String mark = "\u00EF\u00BB\u00BF";
         assertEquals(List.of("buy 1", mark + "x"), lines(mark + "buy 1\n" + mark + "x\n"));
@@ -72,7 +72,7 @@ class ByteLineReaderTest
     }
 
     @Test
-    void shouldHandOverALineWithoutWaitingForTheNext() throws IOException
+    void shouldDeliverLineWithoutWaitingForNext() throws IOException
     {
         final ByteLineReader lines = new ByteLineReader(new InputStream()
         {
@@ -104,7 +104,7 @@ class ByteLineReaderTest
     }
 
     @Test
-    void shouldHoldNoMoreThanAFrameOfALineThatIsTooLong() throws IOException
+    void shouldBufferAtMostOneFrameOfOversizedLine() throws IOException
     {
         final long[] left = {4 << 20};
         final ByteLineReader lines = new ByteLineReader(new InputStream()

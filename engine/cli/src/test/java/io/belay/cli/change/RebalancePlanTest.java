@@ -38,7 +38,7 @@ class RebalancePlanTest
     }
 
     @Test
-    void shouldMoveNothingThatCannotPassOrHasNowhereToGo()
+    void shouldSkipMarketsThatCannotBeHandedOverOrHaveNoTarget()
     {
         final RebalancePlan plan = new RebalancePlan(List.of(
             new RebalancePlan.MarketPlacement("A", ALPHA, BETA, BETA, false),
@@ -60,7 +60,7 @@ class RebalancePlanTest
     }
 
     @Test
-    void shouldLeaveADifferenceOfOne()
+    void shouldTolerateImbalanceOfOne()
     {
         assertEquals(List.of(), run(new RebalancePlan(List.of())));
         assertEquals(List.of(), run(new RebalancePlan(List.of(place("A", ALPHA, BETA, BETA)))));
@@ -71,7 +71,7 @@ class RebalancePlanTest
     }
 
     @Test
-    void shouldGiveMarketsBackFirst()
+    void shouldPreferReturningMarketsToConfiguredOwner()
     {
         final RebalancePlan plan = new RebalancePlan(List.of(
             place("A", ALPHA, BETA, ALPHA), place("B", ALPHA, BETA, GAMMA), place("C", ALPHA, BETA, BETA),

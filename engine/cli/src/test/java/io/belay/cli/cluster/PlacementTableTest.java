@@ -28,7 +28,7 @@ class PlacementTableTest
     }
 
     @Test
-    void shouldShowWhoIsAlone()
+    void shouldShowDegradedNode()
     {
         final ReportedReplica beta = new ReportedReplica(BETAS, 2, true);
         add("ADA", 0, 0, beta);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotFileTableTest
 {
     @Test
-    void shouldShowWhoHoldsEachSnapshotAndWhoHasLostIt()
+    void shouldShowWhichNodesHaveOrLostEachSnapshot()
     {
         final StringWriter out = new StringWriter();
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class ChangeJsonTest
 {
     @Test
-    void shouldWriteHowAChangeEnded()
+    void shouldWriteChangeResult()
     {
         final Change change = new Change(Change.Ending.DONE, 3 << 16 | 2, 2, "beta", "alpha", 1_500, "a \"note\"");
 
@@ -18,7 +18,7 @@ class ChangeJsonTest
     }
 
     @Test
-    void shouldWriteAForecastAsPlanned()
+    void shouldWriteDryRunAsPlanned()
     {
         final DryRunResult dryRunResult = DryRunResult.done("promote beta", "beta", "", "by force").withLoss("txid 7")
             .withUnknown("alpha");

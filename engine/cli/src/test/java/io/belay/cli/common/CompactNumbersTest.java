@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class CompactNumbersTest
 {
     @Test
-    void shouldShowADashWhenThereIsNothingToTell()
+    void shouldShowDashForMissingValue()
     {
         assertEquals("-", CompactNumbers.count(Double.NaN));
         assertEquals("-", CompactNumbers.time(0));

@@ -64,7 +64,7 @@ class SavedDefaultsTest
     }
 
     @Test
-    void shouldRefuseASavedValueThatIsMisspeltOrNoFolder() throws IOException
+    void shouldRejectMisspeltSavedValueOrInvalidDirectory() throws IOException
     {
         Files.writeString(own, "aeron.dri=/a");
         assertTrue(run(ExitCodes.USAGE, "append", "--market", "A").contains("Is 'aeron.dri' (" + own));
@@ -75,7 +75,7 @@ class SavedDefaultsTest
     }
 
     @Test
-    void shouldAskForWhatIsSavedNowhere()
+    void shouldRequireOptionWithoutSavedDefault()
     {
         assertTrue(run(ExitCodes.USAGE, "status").contains("DIR|FILE"));
         assertTrue(run(ExitCodes.OK, "promote", "--help").contains("not set; use belay.node, or the variable BELAY_NODE"));
@@ -95,7 +95,7 @@ class SavedDefaultsTest
     }
 
     @Test
-    void shouldLetTheNearestWinForEveryCommand() throws IOException
+    void shouldApplyPrecedenceForEveryCommand() throws IOException
     {
         final String[][] commands = {
             {"append", "--market", "A"}, {"promote", "--market", "A"}, {"handover", "--market", "A", "--to", "b"},
@@ -117,7 +117,7 @@ class SavedDefaultsTest
     }
 
     @Test
-    void shouldShowTheNodeThatIsInstalledHere() throws IOException
+    void shouldShowLocallyInstalledNode() throws IOException
     {
         Files.writeString(installed, "belay.dir=" + folder + "/alpha\n");
         assertTrue(run(ExitCodes.UNREACHABLE, "status").contains("no node has run in " + folder + "/alpha"));
@@ -126,7 +126,7 @@ class SavedDefaultsTest
     }
 
     @Test
-    void shouldTakeANodeOnlyTogetherWithItsDriver() throws IOException
+    void shouldUseSavedNodeOnlyWithItsDriver() throws IOException
     {
         Files.writeString(installed, "aeron.dir=/a\nbelay.node=alpha\n");
         assertEquals("alpha", nodeOf("append", "--market", "A"));
@@ -140,7 +140,7 @@ class SavedDefaultsTest
 
     /** The two modes refuse a file without coordinators in different words, and before they ask anything. */
     @Test
-    void shouldTakeTheModeOfClusterStatusFromTheNearestPlace() throws IOException
+    void shouldChooseClusterStatusModeByPrecedence() throws IOException
     {
         final Path named = Files.writeString(folder.resolve("named.properties"), "");
         final Function<String, String> status = (define) ->

@@ -57,7 +57,7 @@ class ConfigCommandTest
 
     @ParameterizedTest
     @CsvSource({"belay.disk.timeout=5", "belay.dsk.timeout=5s", "belay.market.standby=alpha", "belay.client.window=3"})
-    void shouldRefuseInTheWordsOfANode(final String line) throws IOException
+    void shouldRejectWithSameMessageAsNode(final String line) throws IOException
     {
         final String file = file("bad", line, "belay.node=alpha", "belay.dir=/none");
 
@@ -66,7 +66,7 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldRefuseWhatADriverInsideRefusesAndWarnOfItBesideOne() throws IOException
+    void shouldRejectBadDriverSettingIfEmbeddedAndOtherwiseWarn() throws IOException
     {
         for (final String line : List.of("aeron.threading.mode=INVOKER", "aeron.mtu.length=long", "belay.link=sealed"))
         {
@@ -89,7 +89,7 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldWarnOnceOfWhatEachNodeWarnsOf() throws IOException
+    void shouldPrintWarningSharedByAllNodesOnce() throws IOException
     {
         final String err = assertEnds(0, "config", "check",
             file("doubt", "belay.readers.keep.bytes=1g", "belay.market.B.w=1", "belay.node.beta.endpoint=far:9002")).err();
@@ -115,7 +115,7 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldFindNoDifferenceInSpellingOrInWhatBelongsToAMachine() throws IOException
+    void shouldIgnoreNotationAndMachineSpecificSettingsInDiff() throws IOException
     {
         assertEquals(List.of(), differences(0,
             "belay.node=alpha belay.dir=/a aeron.dir=/x belay.link.secret.file=/s belay.link=sealed belay.disk.timeout=2000ms " +
@@ -146,7 +146,7 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldEndWithOneOnlyWhereTheFilesMustAgree() throws IOException
+    void shouldExitWith1OnlyForSettingsThatMustAgree() throws IOException
     {
         assertEquals(
             List.of("belay.disk.timeout may differ", "belay.market.failover.after may differ", "belay.market.window may differ"),
@@ -159,7 +159,7 @@ class ConfigCommandTest
     }
 
     @Test
-    void shouldLetOnlyANodeThatKeepsItNotLeaveOutAMarket() throws IOException
+    void shouldLetOnlyNonReplicaNodeOmitMarket() throws IOException
     {
         final String three = "belay.node.gamma.id=3 belay.node.gamma.endpoint=localhost:9003";
 
@@ -175,7 +175,7 @@ class ConfigCommandTest
         "aeron.mtu.lenght|did you mean 'aeron.mtu.length'?",
         "retention|did you mean 'belay.journal.retention.bytes' or 'belay.journal.retention.age'?",
         "nothing.like.it|'belay config docs' lists all"})
-    void shouldSayWhatWasMeantByAnUnknownKey(final String key, final String words) throws IOException
+    void shouldSuggestCorrectionForUnknownKey(final String key, final String words) throws IOException
     {
         assertHas(words, assertEnds(2, "config", "explain", key, "--config", file("any")).err());
     }

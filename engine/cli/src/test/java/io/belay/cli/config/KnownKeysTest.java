@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 class KnownKeysTest
 {
     @Test
-    void shouldRefuseAMeaningOfAKeyThatNobodyReads()
+    void shouldRejectDescriptionOfUnusedKey()
     {
         assertThrows(IllegalStateException.class, () -> new KnownKeys(KnownKeys.meanings() + "belay.gone\n    of old\n"));
     }
 
     @Test
-    void shouldNameAKeyThatIsReadAndHasNoMeaning()
+    void shouldReportKeyWithoutDescription()
     {
         assertEquals(List.of(), new KnownKeys().withoutMeaning(), "each needs its lines in meanings.txt");
         assertEquals(
@@ -26,7 +26,7 @@ class KnownKeysTest
     }
 
     @Test
-    void shouldTakeDefaultsAndRangesFromTheCodeThatReads()
+    void shouldDeriveDefaultsAndRangesFromParser()
     {
         final KnownKeys keys = new KnownKeys();
 

@@ -57,7 +57,7 @@ class DoctorCommandTest
     }
 
     @Test
-    void shouldRefuseBadInputBeforeItLooks()
+    void shouldRejectInvalidInputBeforeChecks()
     {
         assertRefused(2, "--probe 10 is not a duration of at most 10m", "--probe=10");
         assertRefused(2, "--probe 1h is not a duration of at most 10m", "--probe=1h");
@@ -66,7 +66,7 @@ class DoctorCommandTest
     }
 
     @Test
-    void shouldEndWithOneForAFailureAndForAWarningOnlyWhenStrict()
+    void shouldExitWith1OnFailureAndOnWarningOnlyWhenStrict()
     {
         assertEquals(0, run().code(), () -> run().toString());
         assertEquals(1, run("--strict").code());
@@ -76,7 +76,7 @@ class DoctorCommandTest
     }
 
     @Test
-    void shouldPrintATableInEightyColumnsAndTheMendsBelow()
+    void shouldPrintTableIn80ColumnsFollowedByFixes()
     {
         final String out = run("-Daeron.rcv.initial.window.length=3m").out();
 
@@ -88,7 +88,7 @@ class DoctorCommandTest
     }
 
     @Test
-    void shouldPrintJsonAndWriteTheScriptWithoutMendingAnything() throws IOException
+    void shouldPrintJsonAndWriteScriptWithoutApplyingFixes() throws IOException
     {
         final Path script = directory.resolve("fix.sh");
         final String json = run("--format", "json", "--strict", "--fix-script", script.toString()).out();

@@ -71,7 +71,7 @@ class DoctorTest
     @CsvSource(delimiter = '|', value = {
         "tmpfs|rw|tmpfs: failure", "ext4|rw,nobarrier|ext4, nobarrier: failure", "nfs4|rw|nfs4: warning",
         "overlay|rw|overlay: warning", "ext4|rw,discard|ext4, discard: warning", "xfs|rw,nodiscard|xfs: ok"})
-    void shouldJudgeTheFileSystemOfAJournal(final String type, final String options, final String expected)
+    void shouldCheckJournalFileSystem(final String type, final String options, final String expected)
     {
         machine.on(type, options);
 
@@ -91,7 +91,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldFailWhenAFileStandsInTheWayOfTheDirectory() throws IOException
+    void shouldFailWhenDirectoryPathIsFile() throws IOException
     {
         Files.createFile(directory.resolve("disk"));
 
@@ -120,7 +120,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldTryAllPortsOfACoordinatorInsideAndNotKnowWhoHasThoseOfOtherProcesses() throws IOException
+    void shouldCheckAllEmbeddedCoordinatorPortsAndReportBusyServicePortAsUnknown() throws IOException
     {
         final int first = UdpPorts.free(GroupMembers.PORT_COUNT);
         final int last = first + GroupMembers.PORT_COUNT - 1;
@@ -153,7 +153,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldWantASecretThatADriverTakes() throws IOException
+    void shouldCheckThatDriverWouldAcceptSecretFile() throws IOException
     {
         assertRow("secret file", "none: warning");
 
@@ -197,7 +197,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldProbeADiskOnceInTheNearestFolderAndLeaveNothing()
+    void shouldProbeDiskOnceInNearestDirectoryAndCleanUp()
     {
         properties.put("belay.node.beta.endpoint", "here:" + UdpPorts.free());
         assertFalse(examine().stream().anyMatch((row) -> row.name().startsWith("sync")));
@@ -211,7 +211,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldCheckADiskOrTheMachineAloneWhenNoNodeIsConfigured()
+    void shouldCheckOnlyDiskOrMachineWithoutNodeConfiguration()
     {
         properties.keySet().removeIf((key) -> !key.toString().endsWith(".dir"));
         assertRow("file system", "ext4: ok");
@@ -222,7 +222,7 @@ class DoctorTest
     }
 
     @Test
-    void shouldWriteAScriptInWhichNoValueBecomesACommand() throws IOException, InterruptedException
+    void shouldQuoteValuesInGeneratedScript() throws IOException, InterruptedException
     {
         final String odd = "it's $(touch one) `touch two`;\ntouch three\n*";
         final Check mended = Check.of("odd", "", "").withSubject(odd).failure(odd, odd).withFixCommand("printf", "%s", odd);

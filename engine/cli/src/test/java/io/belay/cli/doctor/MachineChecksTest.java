@@ -53,7 +53,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldCallUnknownWhatCannotBeSeenOrRead()
+    void shouldReportUnknownForMissingOrUnreadableValues()
     {
         profile = DriverProfile.LOW_LATENCY;
         machine.with("/proc/sys/vm/swappiness", "much").with("/proc/self/limits", "Max open files many");
@@ -62,7 +62,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldWantGovernorAndHugePagesOnlyForSpeed()
+    void shouldRequireGovernorAndHugePagesOnlyForPerformanceProfiles()
     {
         machine.with("/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor", "performance")
             .with("/sys/devices/system/cpu/cpu1/cpufreq/scaling_governor", "powersave")
@@ -81,7 +81,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldSwitchASlowClockOnlyToOneThatIsOffered()
+    void shouldRecommendOnlyAvailableClockSource()
     {
         machine.with(CLOCK + "current_clocksource", "hpet").with(CLOCK + "available_clocksource", "tsc-early hpet");
         assertEquals(0, assertRow("clock source", "hpet: warning").commands().size());
@@ -94,7 +94,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldSeeWhoKeepsTheTime()
+    void shouldDetectTimeSynchronizationService()
     {
         machine.with("/run/systemd/system/any", "").with("/proc/1/comm", "systemd");
         assertRow("time sync", "none: warning");
@@ -110,7 +110,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldMindSwappinessOnlyWithSwap()
+    void shouldCheckSwappinessOnlyWithSwap()
     {
         machine.with("/proc/sys/vm/swappiness", "60").with("/proc/meminfo", "MemTotal: 9 kB\nSwapTotal:       1000 kB");
         assertRow("swappiness", "60: warning");
@@ -120,7 +120,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldFindTheTightestProcessorLimitAboveTheProcess()
+    void shouldFindLowestCpuLimitInCgroupHierarchy()
     {
         machine.with("/proc/self/cgroup", "0::/a.slice/b").with("/sys/fs/cgroup/a.slice/b/cpu.max", "max 100000");
         assertRow("processor limit", "none: ok");
@@ -149,7 +149,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldWarnOfRemoveIpcOnlyWhomItHits()
+    void shouldWarnOfRemoveIpcOnlyForAffectedUsers()
     {
         machine.with("/run/systemd/system/any", "").with("/proc/self/status", "Name:\tjava\nUid:\t1000\t1000")
             .with("/etc/passwd", "belay:x:110:1000::/:/bin/false\nann:x:1000:1000::/:/bin/sh")
@@ -177,7 +177,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldWantFrugalOnFewCores()
+    void shouldRecommendFrugalProfileOnFewCpus()
     {
         assertEquals(Check.Result.WARNING, Doctor.profile(DriverProfile.DEV, 3).result());
         assertEquals(Check.Result.OK, Doctor.profile(DriverProfile.DEV, 4).result());
@@ -199,7 +199,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldHoldRoomAgainstTheRetentionOfAllJournalsOnADisk()
+    void shouldCompareFreeSpaceWithRetentionOfAllJournalsOnDisk()
     {
         final DiskChecks disks = new DiskChecks(new SystemFiles(root), null);
         final JournalConfig journal = JournalConfig.of(root.resolve("journal")).withRetention(1000 * MIB, 0);
@@ -217,7 +217,7 @@ class MachineChecksTest
     }
 
     @Test
-    void shouldJudgeSyncsByProfileAndByTheTimeoutOfTheDisk()
+    void shouldRateFsyncLatencyByProfileAndDiskTimeout()
     {
         assertEquals("[warning, ok, ok, failure]", judge(DriverProfile.DEV, new SyncTimes(9, MS, 3 * MS, 2000 * MS, 0)));
         assertEquals("[ok, ok, ok, warning]", judge(DriverProfile.DEV, new SyncTimes(9, MS, 3 * MS, 401 * MS, 4096)));

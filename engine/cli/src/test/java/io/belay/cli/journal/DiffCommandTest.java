@@ -90,7 +90,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldExitWith6WhenOneIsNoJournalOrNeitherHasTheMarket()
+    void shouldExitWith6WhenJournalIsMissingOrNeitherHasMarket()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 1);
         append(journalB, new WalEntries("BTC-USD"), 1, 1);
@@ -105,7 +105,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldExitWith3WhenOneIsDamaged() throws IOException
+    void shouldExitWith3WhenJournalIsCorrupt() throws IOException
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 3);
         append(journalB, new WalEntries("BTC-USD"), 1, 2);
@@ -166,7 +166,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldFindTheFirstEntryThatDiffersAndSayInWhat() throws IOException
+    void shouldReportFirstDifferingEntryAndField() throws IOException
     {
         final WalEntries a = new WalEntries("BTC-USD");
         final WalEntries b = new WalEntries("BTC-USD");
@@ -185,7 +185,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldNameAMarketThatOneOfTheNodesHasKeptTheNameOf() throws IOException
+    void shouldUseMarketNameSavedByEitherNode() throws IOException
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 1);
         journalB.append(new WalEntries("BTC-USD").frame("another"));
@@ -195,7 +195,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldNameWhatDiffersOfTheHeader()
+    void shouldReportDifferingHeaderFields()
     {
         final WalEntries a = new WalEntries("BTC-USD");
         final WalEntries b = new WalEntries("BTC-USD");
@@ -209,7 +209,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldSayWhereTheShorterOneEnds()
+    void shouldReportEndOfShorterLog()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 300);
         append(journalB, new WalEntries("BTC-USD"), 1, 270);
@@ -222,7 +222,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldSayWhichOneHoldsAMarketAlone()
+    void shouldReportMarketPresentInOnlyOneJournal()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 2);
         append(journalB, new WalEntries("BTC-USD"), 1, 2);
@@ -235,7 +235,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldCompareFromWhereBothBeginWhenRetentionHasDeleted() throws Exception
+    void shouldCompareFromCommonStartAfterRetention() throws Exception
     {
         final WalEntries a = new WalEntries("BTC-USD");
         final WalEntries b = new WalEntries("BTC-USD");
@@ -262,7 +262,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldSayThatNothingIsInBothWhenTheyAreApart()
+    void shouldReportDisjointRanges()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 3);
         append(journalB, new WalEntries("BTC-USD").at(5, 5, 0, WalEntries.START_MS << 16), 6, 8);
@@ -287,7 +287,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldSayNoWhenNothingWasComparedThoughOnlyCommonMarketsWereAskedFor()
+    void shouldFailWhenNoCommonMarketWasCompared()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 3);
         append(journalB, new WalEntries("ETH-USD"), 1, 2);
@@ -299,7 +299,7 @@ class DiffCommandTest
     }
 
     @Test
-    void shouldFindWhicheverEntryDiffersOfWhicheverMarket()
+    void shouldDetectDifferenceInAnyEntryOfAnyMarket()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);

@@ -123,7 +123,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldPrintWhatComesBeforeDamageAndExitWith3() throws IOException
+    void shouldPrintEntriesBeforeCorruptionAndExitWith3() throws IOException
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("first"));
@@ -169,7 +169,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldTellATailThatNobodyWasPromisedAndExitWith0() throws IOException
+    void shouldReportUnacknowledgedTornTailAndExitWith0() throws IOException
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("first"));
@@ -249,7 +249,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldLeaveOutSupersededEntriesAndSayHowMany() throws IOException
+    void shouldOmitAndCountSupersededEntries() throws IOException
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("kept"));
@@ -285,7 +285,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldShowTheNamesThatANodeHasKeptBesideItsJournal() throws IOException
+    void shouldShowMarketNamesSavedByNode() throws IOException
     {
         journal.append(btc.frame("a"));
         journal.append(eth.frame("b"));
@@ -308,7 +308,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldTakeANameThatIsGivenMoreThanOnce() throws IOException
+    void shouldAcceptRepeatedName() throws IOException
     {
         journal.append(btc.frame("a"));
         journal.append(eth.frame("b"));
@@ -322,7 +322,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldPrintEntriesOfALaterVersionByTheLayoutsOfThisBuildWhenTheFileHasNoBetter() throws IOException
+    void shouldDecodeNewerEntriesWithBuiltInSchemaWhenFileHasNoNewerOne() throws IOException
     {
         final UnsafeBuffer frame = NextSchema.frame("BTC-USD", 1, 1, "BUY");
         journal.append(frame, frame.capacity());
@@ -338,7 +338,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldPrintEntriesOfALaterVersionByTheLayoutsThatTheirFileCarries() throws IOException
+    void shouldDecodeNewerEntriesWithEmbeddedSchema() throws IOException
     {
         final UnsafeBuffer frame = NextSchema.frame("BTC-USD", 1, 1, "BUY");
         journal.append(frame, frame.capacity());
@@ -354,7 +354,7 @@ class DumpCommandTest
     }
 
     @Test
-    void shouldWriteNothing() throws IOException
+    void shouldNotModifyJournal() throws IOException
     {
         appendAlternating();
         final Map<String, Long> before = listing();

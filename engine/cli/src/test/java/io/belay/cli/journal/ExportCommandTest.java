@@ -73,7 +73,7 @@ class ExportCommandTest
     }
 
     @Test
-    void shouldWriteWhatComesBeforeDamageAndExitWith3() throws IOException
+    void shouldExportFramesBeforeCorruptionAndExitWith3() throws IOException
     {
         journal.append(btc.frame("first"));
         journal.append(btc.frame("second"));
@@ -101,7 +101,7 @@ class ExportCommandTest
     }
 
     @Test
-    void shouldWriteARowAFrameWithAHeaderBefore()
+    void shouldWriteHeaderAndOneRowPerFrame()
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("plain"));
@@ -123,7 +123,7 @@ class ExportCommandTest
 
     /** The journal lacked only what is no frame when its history went on behind a base; an application's snapshot covers them. */
     @Test
-    void shouldWriteFramesBeforeABaseThatStandsForControlEntriesAlone()
+    void shouldExportFramesBeforeHistoryBaseThatReplacesOnlyControlEntries()
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("first"));
@@ -142,7 +142,7 @@ class ExportCommandTest
     }
 
     @Test
-    void shouldQuoteWhatWouldBreakARow()
+    void shouldQuoteCsvSpecialCharacters()
     {
         journal.append(btc.frame("a,b"));
         journal.append(btc.frame("say \"hi\"\r\nbye"));
@@ -161,7 +161,7 @@ class ExportCommandTest
     @ValueSource(strings = {
         "=1+1", "+1", "-1", "@SUM(A1)", "=", " =1", "\t=1", "\"=1", "\uFF1D1+1", "a;=1+1", "a;\"=1+1\"", "a\t@b", "a\n=1",
         "a\r\n; -1+1", "100 \u202E001"})
-    void shouldWriteInHexadecimalWhatASpreadsheetWouldNotTakeAsText(final String text)
+    void shouldHexEncodePayloadsUnsafeForSpreadsheets(final String text)
     {
         journal.append(btc.frame(text));
 
@@ -193,7 +193,7 @@ class ExportCommandTest
 
     /** An empty table alone would not say that another hour was meant. */
     @Test
-    void shouldTakeTimesAsPeopleTypeThemAndSayHowTheyWereUnderstood()
+    void shouldParseCommonTimeFormatsAndReportInterpretation()
     {
         journal.append(btc.frame("a"));
 
@@ -227,7 +227,7 @@ class ExportCommandTest
     }
 
     @Test
-    void shouldSayHowManySupersededFramesWereLeftOutAndWriteThemWhenAsked()
+    void shouldCountOmittedSupersededFramesAndExportThemOnRequest()
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("kept"));

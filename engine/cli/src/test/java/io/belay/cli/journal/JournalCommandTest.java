@@ -38,7 +38,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldExitWith6AndWordsWhenAPageCannotBeBrought() throws IOException
+    void shouldExitWith6AndMessageWhenMappedPageCannotBeRead() throws IOException
     {
         final Path directory = temp.resolve("journal");
         new TestJournal(directory).close();
@@ -52,7 +52,7 @@ class JournalCommandTest
     }
 
     @Test
-    void shouldReadAJournalOnAFileSystemInMemoryThatIsFull() throws Exception
+    void shouldReadJournalOnFullTmpfs() throws Exception
     {
         final Path mount = Files.createDirectory(temp.resolve("mount"));
         assumeTrue(

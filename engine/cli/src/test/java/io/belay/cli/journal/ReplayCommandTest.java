@@ -127,7 +127,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldSendWhatComesBeforeDamageAndExitWith3() throws IOException
+    void shouldSendFramesBeforeCorruptionAndExitWith3() throws IOException
     {
         journal.append(btc.frame("first"));
         journal.append(btc.frame("second"));
@@ -144,7 +144,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldExitWith3WhenAFrameSaysItHasMoreBytesThanThereAre() throws IOException
+    void shouldExitWith3WhenDeclaredPayloadLengthExceedsFrame() throws IOException
     {
         journal.append(btc.frame("first"));
         btc.frame("second");
@@ -169,7 +169,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldSayWhyWhenStandardOutputCannotBeWritten()
+    void shouldReportStandardOutputWriteFailure()
     {
         journal.append(btc.frame("a"));
 
@@ -182,7 +182,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldSendTheBytesOfEachFrameWithALineFeedBehind()
+    void shouldTerminateEachPayloadWithLineFeed()
     {
         journal.append(btc.epochStart(1));
         journal.append(btc.frame("one"));
@@ -198,7 +198,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldTellFramesApartAsAskedFor()
+    void shouldUseRequestedFraming()
     {
         journal.append(btc.frame("one"));
         journal.append(btc.frame("three"));
@@ -273,7 +273,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldLeaveOutSupersededFramesWhenASealedFileEndsThem() throws Exception
+    void shouldOmitFramesSupersededInSealedFile() throws Exception
     {
         journal.append(btc.frame("kept"));
         journal.append(btc.frame("dead"));
@@ -288,7 +288,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldLeaveOutSupersededFramesOfAFileBefore() throws Exception
+    void shouldOmitSupersededFramesOfEarlierFile() throws Exception
     {
         journal.append(btc.frame("kept"));
         journal.append(btc.frame("dead"));
@@ -324,7 +324,7 @@ class ReplayCommandTest
     }
 
     @Test
-    void shouldTellAtTheEndOnStandardOutputWhenNoFramesGoThere()
+    void shouldPrintSummaryToStandardOutputWhenFramesGoElsewhere()
     {
         journal.append(btc.frame("one"));
         journal.append(btc.frame("three"));

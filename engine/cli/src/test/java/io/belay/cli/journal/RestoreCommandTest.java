@@ -102,7 +102,7 @@ class RestoreCommandTest
     }
 
     @Test
-    void shouldSayThatTheNewestIsDamagedAndWhatToDo() throws IOException
+    void shouldReportCorruptNewestSnapshotWithRemedy() throws IOException
     {
         final Path file = store(1);
         final byte[] whole = Files.readAllBytes(file);
@@ -134,7 +134,7 @@ class RestoreCommandTest
     }
 
     @Test
-    void shouldRestoreAnOlderOneOnlyWhenToldTo() throws IOException
+    void shouldRestoreOlderSnapshotOnlyOnRequest() throws IOException
     {
         store(1);
         final Path newest = store(2);
@@ -153,7 +153,7 @@ class RestoreCommandTest
     }
 
     @Test
-    void shouldTellAMarketWithoutASnapshotFromOneThatIsNotThere()
+    void shouldDistinguishMissingSnapshotFromUnknownMarket()
     {
         journal.append(btc.frame("x"));
         journal.sync();
@@ -167,7 +167,7 @@ class RestoreCommandTest
     }
 
     @Test
-    void shouldSayThatADirectoryIsNoFileToWrite() throws IOException
+    void shouldRejectDirectoryAsOutputFile() throws IOException
     {
         store(1);
 

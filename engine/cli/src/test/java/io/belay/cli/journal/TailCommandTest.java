@@ -88,7 +88,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldSayThatItWaitsForAMarketThatHasNoEntryYet() throws Exception
+    void shouldReportWaitingForMarketWithoutEntries() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -147,7 +147,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldSayThatAnotherJournalStandsThereWhenItWasFilledAgain() throws Exception
+    void shouldReportJournalReplacedByResync() throws Exception
     {
         final CountDownLatch told = new CountDownLatch(1);
         final Follower follower = new Follower(told);
@@ -178,7 +178,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldSayThatAnotherJournalStandsThereWhenItsFilesFollowByName() throws IOException
+    void shouldDetectReplacedJournalWhoseFileNamesContinueSequence() throws IOException
     {
         final TestJournal before = new TestJournal(directory);
         before.append(btc.frame("a"));
@@ -207,7 +207,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldEndWith3WhenAFollowedJournalIsDamaged() throws IOException
+    void shouldExitWith3WhenFollowedJournalIsCorrupt() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -255,7 +255,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldResumeFromAPlaceAndEndAtOne() throws IOException
+    void shouldStartAndStopAtGivenPositions() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -286,7 +286,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldLeaveNothingOutAfterThePlaceWhereItResumed() throws IOException
+    void shouldSkipNothingAfterResumePosition() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -378,7 +378,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldEndInOrderWhenInterrupted() throws Exception
+    void shouldExitCleanlyWhenInterrupted() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -407,7 +407,7 @@ class TailCommandTest
     }
 
     @Test
-    void shouldSayHowManyEntriesRetentionTookBeforeTheyCouldBeRead() throws Exception
+    void shouldReportNumberOfEntriesLostToRetention() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {

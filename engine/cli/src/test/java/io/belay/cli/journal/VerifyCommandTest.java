@@ -76,7 +76,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAFrameThatWasDamagedBeforeItWasAppended() throws IOException
+    void shouldDetectFrameCorruptedBeforeAppend() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -91,7 +91,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAnEntryOfAWrongForm() throws IOException
+    void shouldDetectMalformedEntry() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -104,7 +104,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAHoleInTheHistoryOfAMarket() throws IOException
+    void shouldDetectGapInMarketHistory() throws IOException
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -124,7 +124,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAFileThatIsCutShortWhileItIsRead() throws Exception
+    void shouldDetectFileTruncatedDuringRead() throws Exception
     {
         makeJournal();
         final Path first = files().get(0);
@@ -178,7 +178,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAMissingLastFileWhenTheJournalWasClosedInOrder() throws Exception
+    void shouldDetectMissingLastFileAfterCleanShutdown() throws Exception
     {
         makeJournal();
         final List<Path> files = files();
@@ -248,7 +248,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldTellATornTailOfAKilledJournalAndExitWith0() throws Exception
+    void shouldReportTornTailAfterKillAndExitWith0() throws Exception
     {
         final Path image = temp.resolve("image");
         try (TestJournal journal = new TestJournal(directory))
@@ -277,7 +277,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindALostEntryOfAKilledJournalThatALaterOneProves() throws Exception
+    void shouldDetectLostEntryProvenDurableByLaterOneAfterKill() throws Exception
     {
         final Path image = temp.resolve("image");
         try (TestJournal journal = new TestJournal(directory))
@@ -297,7 +297,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindALostEntryOfASettledFileThatNothingElseProves() throws Exception
+    void shouldDetectCorruptLastEntryOfPreviouslyRecoveredFile() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -323,7 +323,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldCheckAWholeJournal() throws Exception
+    void shouldAcceptIntactJournal() throws Exception
     {
         final long last = makeJournal();
         final CommandRun run = CommandRun.verify(directory);
@@ -360,7 +360,7 @@ class VerifyCommandTest
         Files.delete(summary(first));
         Files.delete(first);
 
-        shouldRefuseBoth(" are missing: the oldest file is " + files().get(0) + ", and there is no intact retention marker ");
+        assertVerifyAndOpenFail(" are missing: the oldest file is " + files().get(0) + ", and there is no intact retention marker ");
     }
 
     @Test
@@ -369,11 +369,11 @@ class VerifyCommandTest
         retire();
         Files.delete(files().get(0));
 
-        shouldRefuseBoth(", and the retention marker " + directory.resolve("retained-from") + " does not show ");
+        assertVerifyAndOpenFail(", and the retention marker " + directory.resolve("retained-from") + " does not show ");
     }
 
     @Test
-    void shouldFindThatNothingIsLeftOfWhatRetentionDeleted() throws Exception
+    void shouldDetectMissingSummariesAfterRetention() throws Exception
     {
         retire();
         for (final Path file : files())
@@ -381,11 +381,11 @@ class VerifyCommandTest
             Files.deleteIfExists(summary(file));
         }
 
-        shouldRefuseBoth("retention deleted their entries and no intact .summary file");
+        assertVerifyAndOpenFail("retention deleted their entries and no intact .summary file");
     }
 
     @Test
-    void shouldFindAClientsFileThatIsDamaged() throws Exception
+    void shouldDetectCorruptClientsFile() throws Exception
     {
         makeJournal();
         final Path clients = clientsFile();
@@ -397,7 +397,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindAClientsFileThatIsWholeAndSaysSomethingElse() throws Exception
+    void shouldDetectIntactClientsFileThatContradictsJournal() throws Exception
     {
         makeJournal();
         final Path clients = clientsFile();
@@ -433,7 +433,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldFindThatNothingIsLeftOfWhatMarketsRememberOfTheirClients() throws Exception
+    void shouldDetectLossOfAllDeduplicationTables() throws Exception
     {
         retire();
         Files.delete(clientsFile());
@@ -486,7 +486,7 @@ class VerifyCommandTest
         final List<Path> files = files();
         Files.delete(files.get(files.size() - 1));
 
-        shouldRefuseBoth(summary(files.get(files.size() - 2)) + " was written after sequence ");
+        assertVerifyAndOpenFail(summary(files.get(files.size() - 2)) + " was written after sequence ");
     }
 
     @Test
@@ -495,7 +495,7 @@ class VerifyCommandTest
         makeJournalThatDied();
         blank(files().get(0));
 
-        shouldRefuseBoth("the journal has been used before");
+        assertVerifyAndOpenFail("the journal has been used before");
     }
 
     @Test
@@ -505,7 +505,7 @@ class VerifyCommandTest
         final Path first = files().get(0);
         blank(Files.copy(first, first.resolveSibling("20200101-000000B.cq4")));
 
-        shouldRefuseBoth("the journal has been used before");
+        assertVerifyAndOpenFail("the journal has been used before");
     }
 
     @Test
@@ -516,32 +516,32 @@ class VerifyCommandTest
         Files.delete(summary(middle));
         blank(middle);
 
-        shouldRefuseBoth("was written after sequence ");
+        assertVerifyAndOpenFail("was written after sequence ");
     }
 
     @Test
-    void shouldFindThatASealedFileWasDamaged() throws Exception
+    void shouldDetectCorruptSealedFile() throws Exception
     {
         makeJournalThatDied();
         final Path first = files().get(0);
         TestJournal.flipBit(first, TestJournal.endOfEntries(first) - 100, 0);
 
-        shouldRefuseBoth(summary(first) + " was written after sequence ");
+        assertVerifyAndOpenFail(summary(first) + " was written after sequence ");
     }
 
     @Test
-    void shouldFindThatTheLastSettledFileIsNone() throws Exception
+    void shouldDetectInvalidLastRecoveredFile() throws Exception
     {
         makeJournal();
         new TestJournal(directory).close();
         final Path settled = files().get(0);
         Files.copy(summary(settled), settled.resolveSibling("20300101-000000B.cq4"));
 
-        shouldRefuseBoth("the file was intact when an earlier recovery stored it");
+        assertVerifyAndOpenFail("the file was intact when an earlier recovery stored it");
     }
 
     /** What keeps a node from starting verify calls damage, too, and with the same reason. */
-    private void shouldRefuseBoth(final String words) throws IOException
+    private void assertVerifyAndOpenFail(final String words) throws IOException
     {
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode(), run.out() + run.err());
@@ -594,7 +594,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldNeverCallAJournalDamagedThatAnotherThreadWrites() throws Exception
+    void shouldNeverReportCorruptionDuringConcurrentWrites() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -631,7 +631,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldCheckTheEnvelopeAndTheChecksumOfKindsThatAreNew() throws Exception
+    void shouldCheckEnvelopeAndChecksumOfUnknownEntryTypes() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -685,7 +685,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldTakeTheDirectoryOfANodeToo() throws Exception
+    void shouldAcceptNodeDirectory() throws Exception
     {
         makeJournal();
 
@@ -696,7 +696,7 @@ class VerifyCommandTest
     }
 
     @Test
-    void shouldGoOnAfterARestart() throws Exception
+    void shouldAcceptJournalContinuedAfterRestart() throws Exception
     {
         makeJournal();
         try (TestJournal journal = new TestJournal(directory))

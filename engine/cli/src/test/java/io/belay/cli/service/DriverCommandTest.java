@@ -38,7 +38,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldAnswerUsageWhenTheProfileIsUnknown()
+    void shouldExitWithUsageErrorOnUnknownProfile()
     {
         assertEquals(2, execute("--profile", "fast"));
         assertTrue(err.toString().contains("dev, frugal, low-latency or throughput"), err::toString);
@@ -55,7 +55,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldTakeTheProfileOfANodesFileUnlessItIsToldOne() throws IOException
+    void shouldUseProfileFromNodeFileUnlessOverridden() throws IOException
     {
         final String file = Files.writeString(folder.resolve("belay.properties"), "belay.driver.profile=FRUGAL\n").toString();
 
@@ -73,7 +73,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldAnswerPreconditionWhenAFileIsMissing()
+    void shouldFailPreconditionWhenFileIsMissing()
     {
         assertEquals(6, execute("--dir", folder.resolve("driver").toString(), "missing.properties"));
         assertTrue(err.toString().contains("missing.properties"), err::toString);
@@ -95,7 +95,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldStartFromWhatItPrinted() throws IOException
+    void shouldStartFromPrintedConfiguration() throws IOException
     {
         final Path odd = Files.writeString(folder.resolve("odd.properties"),
             "aeron.term.buffer.sparse.file=True\naeron.driver.resolver.name=a \\# b\naeron.shared.idle.strategy=\n");
@@ -137,7 +137,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldEndWith143AndRemoveItsDirectoryWhenTerminated() throws IOException, InterruptedException
+    void shouldExitWith143AndRemoveDirectoryWhenTerminated() throws IOException, InterruptedException
     {
         final Path directory = folder.resolve("driver");
         final Process driver = start(directory);
@@ -159,7 +159,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldReplaceWhatAKilledDriverLeftBehind() throws IOException, InterruptedException
+    void shouldReplaceFilesOfKilledDriver() throws IOException, InterruptedException
     {
         final Path directory = folder.resolve("driver");
         final Process killed = start(directory);
@@ -181,7 +181,7 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldLetOneOfManyProcessesStartAndTellTheOthersOfIt() throws IOException, InterruptedException
+    void shouldStartOnlyOneOfManyProcessesAndReportItToOthers() throws IOException, InterruptedException
     {
         final Path directory = folder.resolve("driver");
         final List<Process> drivers = new ArrayList<>();

@@ -120,7 +120,7 @@ class StatusFormatsTest
     }
 
     @Test
-    void shouldPrintWhatItPrintedBefore() throws IOException
+    void shouldMatchGoldenOutput() throws IOException
     {
         if (Boolean.getBoolean("belay.golden.write"))
         {

@@ -69,7 +69,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldTellNoRateWhenTheNodeWasStartedAgainBetween()
+    void shouldShowNoRateAcrossNodeRestart()
     {
         final NodeStatus before = node(INSTANCE, 1000, List.of(market("A", 100, 0, 0)));
         final NodeStatus after = node(INSTANCE + 1, 2000, List.of(market("A", 200, 0, 0)));
@@ -81,7 +81,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldTellNoRateWhenANumberWentBack()
+    void shouldShowNoRateWhenCounterDecreases()
     {
         final NodeStatus before = node(INSTANCE, 1000, List.of(market("A", 100, 0, 0)));
         final NodeStatus after = node(INSTANCE, 1000, List.of(market("A", 90, 0, 0), market("NEW", 5, 0, 0)));
@@ -91,7 +91,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldDivideByTheTimeBetween()
+    void shouldComputeRateOverSampleInterval()
     {
         final NodeStatus before = node(INSTANCE, 1000, List.of(market("A", 100, 0, 0)));
         final NodeStatus after = node(INSTANCE, 2000, List.of(market("A", 300, 0, 0)));
@@ -101,7 +101,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldSortByEachFigureAndThenByName()
+    void shouldSortByEachMetricAndThenByName()
     {
         final List<NodeStatus.Market> earlier = List.of(
             market("B", 0, 0, 0), market("A", 0, 0, 0), market("C", 0, 0, 0), market("D", 0, 0, 0));
@@ -117,7 +117,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldFitTheTerminalAndSayHowManyMarketsItLeavesOut()
+    void shouldFitTerminalAndCountOmittedMarkets()
     {
         final List<NodeStatus.Market> markets = new ArrayList<>();
         for (int i = 0; i < 5000; i++)
@@ -142,7 +142,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldEndWhenNobodyReadsItAnyMore()
+    void shouldExitWhenOutputCloses()
     {
         final Writer closed = new Writer()
         {
@@ -172,7 +172,7 @@ class StatusScreenTest
     }
 
     @Test
-    void shouldWaitWhileTheNodeCannotBeReadAndDrawOverThePictureBefore()
+    void shouldWaitForUnreadableNodeAndRedrawInPlace()
     {
         final Deque<NodeStatus> looks = new ArrayDeque<>(List.of(
             node(INSTANCE, 0, List.of()), node(INSTANCE, 0, List.of(market("A", 1, 0, 0)))));

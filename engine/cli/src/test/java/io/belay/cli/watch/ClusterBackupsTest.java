@@ -54,7 +54,7 @@ class ClusterBackupsTest
         "OK, BROKEN, BROKEN", "OK, CONFLICT, CONFLICT", "UNKNOWN, BROKEN, BROKEN", "BROKEN, CONFLICT, CONFLICT",
         "UNKNOWN, UNKNOWN, UNKNOWN", "OLD, UNKNOWN, OLD", "FAILING, OLD, FAILING", "OK, UNKNOWN, OK", "OK, OLD, OK",
         "OK, FAILING, OK"})
-    void shouldTakeTheBetterProcessUnlessTheContentsAreBad(final State one, final State other, final State combined)
+    void shouldPreferHealthierBackupProcessUnlessContentsAreBad(final State one, final State other, final State combined)
     {
         for (final List<State> states : List.of(List.of(one, other), List.of(other, one)))
         {

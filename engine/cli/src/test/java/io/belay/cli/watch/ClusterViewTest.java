@@ -57,7 +57,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldHaveRowsWhereNobodyAnswers()
+    void shouldShowRowsWhenNoNodeResponds()
     {
         final ClusterView view = view(null, null, List.of());
 
@@ -67,7 +67,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldBeDownWhileAMarketTakesNoAppends()
+    void shouldReportDownWhileMarketAcceptsNoAppends()
     {
         final ClusterView orphan = view(null, row(false, OWNER_SILENT, 2, Alone.STANDBY, 0), List.of());
 
@@ -97,7 +97,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldNotBelieveANodeThatStandsStill()
+    void shouldNotTrustStalledNode()
     {
         final ClusterView view =
             ClusterView.of(Instant.EPOCH, List.of(node("alpha", live(1, Alone.OWNER), 5_000)), List.of(), List.of("M"));
@@ -107,7 +107,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldBeAtRiskWhileAllTakeAppendsAndSomethingIsAway()
+    void shouldReportAtRiskWhenAllMarketsAreLiveButComponentIsDown()
     {
         final NodeStatus.Market following = row(false, FOLLOWING, 2, Alone.ARBITER, 1);
 
@@ -119,7 +119,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldSayWhatOneMoreLossWouldMean()
+    void shouldReportEffectOfNextFailure()
     {
         final NodeStatus.Market heir = row(false, FOLLOWING, 2, Alone.STANDBY, 1);
 
@@ -133,7 +133,7 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldTakeAnyBytesForAReportOrForNone()
+    void shouldDecodeOrRejectArbitraryReportBytes()
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);

@@ -64,7 +64,7 @@ class ReadinessRulesTest
     }
 
     @Test
-    void shouldNotBeReadyWhenEachNodeRunsAMarketAlone()
+    void shouldNotBeReadyWhenBothNodesRunMarketDegraded()
     {
         assertEquals(1, problems(DECIDING,
             List.of(market(OWNER, OwnerState.LIVE.code(), 1, ALPHA), market(STANDBY, FOLLOWING, 1, BETA))).size());

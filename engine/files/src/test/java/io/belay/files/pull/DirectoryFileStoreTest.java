@@ -287,7 +287,7 @@ class DirectoryFileStoreTest
     }
 
     @Test
-    void shouldNotRereadFileAfterRestartDespiteEarlierRemoval() throws IOException
+    void shouldSkipDownloadOnRestartWhenFileWasRemovedAndAnnouncedAgain() throws IOException
     {
         put(there.resolve(NAME), BYTES);
         announce(later(FILE, 2));

@@ -53,7 +53,7 @@ class ManifestTest
     }
 
     @Test
-    void shouldKeepAnnouncedTwinsButFindNewOnes()
+    void shouldKeepAnnouncedNameCollisionsButDetectNewOnes()
     {
         assertTrue(add("Rates/a") && add("rates/b") && add("z\u00FCrich/a") && add("Amélie"));
         final NameConflictDetector spellings = new NameConflictDetector(manifest);

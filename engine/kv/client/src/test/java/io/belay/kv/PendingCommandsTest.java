@@ -285,7 +285,7 @@ class PendingCommandsTest implements LogAppender
     }
 
     @Test
-    void shouldRenewStartTimestampOnlyForUnappliableCommandWithoutRangeReads()
+    void shouldRenewStartAfterCompactedOnlyWithoutRangeReadsOrAttemptsInDoubt()
     {
         add(put, START, 0);
         add(put, START, 0);

@@ -25,7 +25,7 @@ class ClusterConfigTest
     private Path directory;
 
     @Test
-    void shouldWriteAFileThatANodeAcceptsAndLeaveTheCommonSettingsAlone() throws IOException
+    void shouldWriteValidNodeFileWithoutChangingCommonSettings() throws IOException
     {
         final ClusterConfig beta = common.forNode(ClusterConfig.BETA, directory.resolve("a \\b"));
 

@@ -13,7 +13,7 @@ class DurationsTest
 {
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "m", "h", "-1m", "1.5h", "2 h", "2562048h", "5w", "5M", "99999999999999999999m"})
-    void shouldRefuseWhatIsNoDuration(final String text)
+    void shouldRejectMalformedDuration(final String text)
     {
         assertThrows(NumberFormatException.class, () -> Durations.parseNs(text));
     }

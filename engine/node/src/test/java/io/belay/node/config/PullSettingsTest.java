@@ -36,7 +36,7 @@ class PullSettingsTest
     }
 
     @Test
-    void shouldRefuseValuesWithWhichNothingWouldBePulled()
+    void shouldRejectValuesThatPreventDownloads()
     {
         Map.of("workers", "0", "queue", "0", "attempts", "0", "backoff", "1h", "timeout", "1ms").forEach((key, value) ->
             assertTrue(assertThrows(ConfigException.class, () -> read(Map.of(key, value))).getMessage().contains(key)));

@@ -32,7 +32,7 @@ class EventFileTest
     }
 
     @Test
-    void shouldGoOnBehindALineThatWasTorn() throws IOException
+    void shouldContinueAfterTornLine() throws IOException
     {
         final Event first = event(Event.Kind.START, "", 0);
         final Event next = event(Event.Kind.STOP, "a \"reason\"\non two lines, \u00fc", 7, "BTC-USD");
@@ -44,7 +44,7 @@ class EventFileTest
     }
 
     @Test
-    void shouldKeepARefusalThatRepeatsOnce() throws IOException
+    void shouldRecordRepeatedRefusalOnce() throws IOException
     {
         for (final String cause : List.of("port", "port", "disk", "disk", "port"))
         {
@@ -55,7 +55,7 @@ class EventFileTest
     }
 
     @Test
-    void shouldJoinMarketsButKeepTheOrderOfEach() throws IOException
+    void shouldMergeEventsAcrossMarketsPreservingPerMarketOrder() throws IOException
     {
         new EventFile(directory).append(List.of(
             event(Event.Kind.ONE_DISK, "", 1, "A"), event(Event.Kind.ONE_DISK, "", 5, "B"),

@@ -22,7 +22,7 @@ class RefusalRateLimiterTest
     }
 
     @Test
-    void shouldSaveUpNoMoreThanOneBurst()
+    void shouldAccumulateAtMostOneBurst()
     {
         assertEquals(RefusalRateLimiter.BURST,
             admittedOf(3 * RefusalRateLimiter.BURST, 10L * RefusalRateLimiter.BURST * RefusalRateLimiter.INTERVAL_NS));

@@ -87,7 +87,7 @@ class OperatorSocketTest
     }
 
     @Test
-    void shouldServeACallerWhileOthersAreSilent() throws IOException
+    void shouldServeCallerWhileOtherConnectionsAreIdle() throws IOException
     {
         final SocketChannel oldest = connect();
         for (int i = 0; i < OperatorSocket.CONNECTIONS_MAX; i++)

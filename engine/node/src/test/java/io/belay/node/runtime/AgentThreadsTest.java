@@ -53,7 +53,7 @@ class AgentThreadsTest
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldCallNoAgentAgainWhenOneHasThrown(final boolean isError)
+    void shouldStopAllAgentsWhenOneThrows(final boolean isError)
     {
         final Throwable planted = isError ? new InternalError("planted") : new IllegalStateException("planted");
         final Counted other = new Counted();
@@ -82,7 +82,7 @@ class AgentThreadsTest
 
     /** For whoever wants to unmap what it works with. */
     @Test
-    void shouldKnowWhetherAnAgentIsInTheMiddleOfAStep()
+    void shouldReportWhetherAgentIsInDutyCycle()
     {
         final Semaphore lock = new Semaphore(0);
         final AtomicBoolean isToWait = new AtomicBoolean();
@@ -118,7 +118,7 @@ class AgentThreadsTest
     }
 
     @Test
-    void shouldSayThatAnAgentIsGoneWhenAStrangerInterruptsIt()
+    void shouldReportAgentStoppedByExternalInterrupt()
     {
         threads.start(new Counted()
         {

@@ -36,7 +36,7 @@ class GaugedAgentTest
     }
 
     @Test
-    void shouldShowFewMarketsAllAtOnceTenTimesASecond() throws Exception
+    void shouldPublishFewMarketsTogetherTenTimesPerSecond() throws Exception
     {
         final Agent agent = showing(100);
         agent.doWork();
@@ -50,7 +50,7 @@ class GaugedAgentTest
     }
 
     @Test
-    void shouldShowEachOfManyMarketsOnceInFourTurns() throws Exception
+    void shouldSpreadManyMarketsOverFourIntervals() throws Exception
     {
         final Agent agent = showing(2_001);
         for (int turn = 0; turn < 4; turn++)

@@ -92,7 +92,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldLetAppendsGatherWhileOthersAreOnTheirWay() throws Exception
+    void shouldBatchAppendsWhileOthersAreInFlight() throws Exception
     {
         assertEquals(0, work(0));
         assertFalse(isGathering);
@@ -105,7 +105,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldNotLetThemWaitForAMarketThatStandsStill() throws Exception
+    void shouldNotDelayAppendsForStalledMarket() throws Exception
     {
         work(1);
         assertEquals(0, work(1));
@@ -115,7 +115,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldGiveTheStandbyItsTimeBehindASlowSyncOfTheSameThreadButNotBehindLaterOnes() throws Exception
+    void shouldExtendWaitForStandbyOnlyAfterFirstSlowLocalFsync() throws Exception
     {
         work(1);
         nowNs += 4 * GATHER_NS;
@@ -128,7 +128,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldWaitAMomentForThoseWhoHaveJustHeardOfTheLastBatch() throws Exception
+    void shouldWaitBrieflyForClientsAcknowledgedInLastBatch() throws Exception
     {
         work(10);
         awaited = 0;
@@ -147,7 +147,7 @@ class GroupCommitAgentTest
 
     /** On few cores they wait for the one that the owner has. */
     @Test
-    void shouldLetThoseRunWhoAreToSendTheRest() throws Exception
+    void shouldYieldToClientsWhileBatchRefills() throws Exception
     {
         work(10);
         assertEquals(0, yields);
@@ -166,7 +166,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldEndSuchABatchAfterAYieldThatHasCostATimeSliceToo() throws Exception
+    void shouldEndGrowingBatchAfterYieldCostsTimeSlice() throws Exception
     {
         work(10);
         awaited = 0;
@@ -182,7 +182,7 @@ class GroupCommitAgentTest
 
     /** Appends that come by themselves are there after each time slice. */
     @Test
-    void shouldNotYieldAgainWhereThatHasCostATimeSlice() throws Exception
+    void shouldNotYieldAgainAfterLosingTimeSlice() throws Exception
     {
         work(10);
         yieldNs = 3_000_000;
@@ -195,7 +195,7 @@ class GroupCommitAgentTest
     }
 
     @Test
-    void shouldWaitEverMoreRarelyForAppendsThatComeByThemselves() throws Exception
+    void shouldBackOffRefillWaitForIndependentAppends() throws Exception
     {
         int waits = 0;
         for (int i = 0; i < 100; i++)

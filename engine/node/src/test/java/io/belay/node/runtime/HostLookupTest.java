@@ -23,7 +23,7 @@ class HostLookupTest
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
 
     @Test
-    void shouldAskNobodyElseWhileTheNameServiceIsSilent() throws InterruptedException
+    void shouldDeferConnectionAndWarnOnceWhileNameServiceIsUnresponsive() throws InterruptedException
     {
         final CountDownLatch service = new CountDownLatch(1);
         final CountDownLatch connected = new CountDownLatch(1);
@@ -44,7 +44,7 @@ class HostLookupTest
 
     /** The errors of a closed node are kept nowhere. */
     @Test
-    void shouldSayNothingOnceItIsClosed() throws InterruptedException
+    void shouldReportNothingAfterClose() throws InterruptedException
     {
         final CountDownLatch service = new CountDownLatch(1);
         final CountDownLatch done = new CountDownLatch(1);
@@ -75,7 +75,7 @@ class HostLookupTest
     }
 
     @Test
-    void shouldTakeAPromptNoForAnAnswer() throws InterruptedException
+    void shouldTreatPromptLookupFailureAsResponse() throws InterruptedException
     {
         final CountDownLatch connected = new CountDownLatch(1);
         final long promptNs = TimeUnit.SECONDS.toNanos(20);

@@ -31,7 +31,7 @@ class NodeFailureHandlerTest
 
     /** Its thread may not be run for seconds on a busy machine, which was taken for a defect of the agent. */
     @Test
-    void shouldTakeAClosedStreamForALostDriverWhenAeronHasNotToldThatYet() throws InterruptedException
+    void shouldTreatClosedStreamAsDriverLossBeforeAeronReportsIt() throws InterruptedException
     {
         final BlockingQueue<NodeFailure> told = new ArrayBlockingQueue<>(1);
         final NodeFailureHandler failures = new NodeFailureHandler(null, directory.toString(), new NodeErrors(

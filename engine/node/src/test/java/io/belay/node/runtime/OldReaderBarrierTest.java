@@ -90,7 +90,7 @@ class OldReaderBarrierTest
     }
 
     @Test
-    void shouldStoreNoBatchesIfAnOldReaderConnectsJustBeforeItRises() throws IOException
+    void shouldStoreNoBatchesIfOldReaderConnectsJustBeforeBarrierIsRaised() throws IOException
     {
         append(true);
         isGateOpen = false;
@@ -104,7 +104,7 @@ class OldReaderBarrierTest
     }
 
     @Test
-    void shouldNotRiseWithoutACompactBatch()
+    void shouldNotRaiseBarrierWithoutCompactBatch()
     {
         append(false);
         assertFalse(isRaisedAfterCheck());
@@ -112,7 +112,7 @@ class OldReaderBarrierTest
     }
 
     @Test
-    void shouldRiseBeforeTheFirstBatchFileAndStayWhileItExists() throws IOException
+    void shouldRaiseBarrierBeforeFirstBatchFileAndKeepItWhileFileExists() throws IOException
     {
         assertFormatOfNextBatch(CycleFile.FORMAT_VERSION);
         assertTrue(isRaisedAfterCheck());

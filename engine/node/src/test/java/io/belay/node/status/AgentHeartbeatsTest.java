@@ -16,7 +16,7 @@ class AgentHeartbeatsTest
     private long nowNs = 1;
 
     @Test
-    void shouldTellForHowLongNoAgentWasRunButNotHowLongTheStartTook(@TempDir final Path directory)
+    void shouldMeasureProcessPauseExcludingStartup(@TempDir final Path directory)
     {
         try (NodeMarkFile mark = NodeMarkFile.create(directory, 1, "alpha", 7, "aeron", 0))
         {

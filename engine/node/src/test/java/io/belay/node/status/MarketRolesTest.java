@@ -36,7 +36,7 @@ class MarketRolesTest
     }
 
     @Test
-    void shouldLetTheJournalWinWhenTheConfigurationNamesOthers()
+    void shouldPreferPlacementInJournalToConfiguration()
     {
         epoch(0x1_0001, ALPHA, BETA, 2);
         epoch(0x2_0003, GAMMA, ALPHA, 2);
@@ -50,7 +50,7 @@ class MarketRolesTest
     }
 
     @Test
-    void shouldLetTheJournalWinWhenTheConfigurationHasAnotherW()
+    void shouldPreferWInJournalToConfiguration()
     {
         epoch(0x1_0001, ALPHA, 0, 1);
 
@@ -72,7 +72,7 @@ class MarketRolesTest
     }
 
     @Test
-    void shouldNotDifferWhenBothSayTheSame()
+    void shouldReportNoDifferenceWhenJournalMatchesConfiguration()
     {
         epoch(0x1_0001, ALPHA, BETA, 2);
         assertFalse(roles().differs());

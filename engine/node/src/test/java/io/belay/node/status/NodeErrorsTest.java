@@ -24,7 +24,7 @@ class NodeErrorsTest
     }
 
     @Test
-    void shouldSayTheSameOnce()
+    void shouldLogDuplicateErrorOnce()
     {
         errors.onError(new IllegalStateException("the disk is full"));
         errors.onError(new IllegalStateException("the disk is full"));
@@ -34,7 +34,7 @@ class NodeErrorsTest
     }
 
     @Test
-    void shouldSayWhatIsNewHoweverManyOthersThereWere()
+    void shouldLogNewErrorAfterManyOthers()
     {
         for (int i = 0; i < 1_000; i++)
         {
@@ -46,7 +46,7 @@ class NodeErrorsTest
     }
 
     @Test
-    void shouldSayThatItIsOverAndThenTheSameOnceMore()
+    void shouldLogRecoveryAndThenRecurrence()
     {
         errors.onError(new IllegalStateException("the standby is silent"));
         errors.onCleared(new IllegalStateException("the standby is silent"), "the standby is heard now");

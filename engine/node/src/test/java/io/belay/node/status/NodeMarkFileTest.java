@@ -50,7 +50,7 @@ class NodeMarkFileTest
     }
 
     @Test
-    void shouldSayThatNoNodeHasRunWhenThereIsNoFile()
+    void shouldReportThatNoNodeHasRunWhenFileIsMissing()
     {
         assertEquals("no node has run in " + directory + ": there is no node.mark", refusal());
     }
@@ -70,7 +70,7 @@ class NodeMarkFileTest
     }
 
     @Test
-    void shouldTakeForTheNodeOnlyWhoHoldsItsJournal() throws Exception
+    void shouldConsiderNodeAliveOnlyWhileJournalIsLocked() throws Exception
     {
         // Whatever the clocks say of when its process began.
         NodeMarkFile.create(directory, 1, "alpha", 11, directory.resolve("aeron").toString(), 1_000_000_000_000L).close();
@@ -96,7 +96,7 @@ class NodeMarkFileTest
     }
 
     @Test
-    void shouldTellBySteadyTimeForHowLongItWasSilent() throws IOException
+    void shouldMeasureHeartbeatAgeWithMonotonicClock() throws IOException
     {
         try (NodeMarkFile mark = NodeMarkFile.create(directory, 1, "alpha", 11, "/dev/shm/a", NOW_MS))
         {
@@ -124,7 +124,7 @@ class NodeMarkFileTest
     }
 
     @Test
-    void shouldTellOthersWhatItWasTold()
+    void shouldExposeWrittenValuesToReaders()
     {
         try (NodeMarkFile written = NodeMarkFile.create(directory, 7, "alpha", 11, "/dev/shm/ä b", NOW_MS);
             NodeMarkFile read = NodeMarkFile.open(directory))

@@ -78,7 +78,7 @@ class UsersTest
     }
 
     @Test
-    void shouldKeepTheUsersWhileTheFileIsInvalidAndSaySoOnce() throws IOException
+    void shouldKeepUsersAndWarnOnceWhileFileIsInvalid() throws IOException
     {
         final WatchedFiles<Users> watched = watch(write("anna read-only a", "rw-------"));
         final List<String> log = new ArrayList<>();

@@ -33,7 +33,7 @@ class ReplyTest
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-", "9223372036854775808", "-9223372036854775809", "92233720368547758070", "1.0", "-01"})
-    void shouldRejectWhatIsNoInteger(final String text)
+    void shouldRejectInvalidInteger(final String text)
     {
         assertThrows(NumberFormatException.class, () -> Integers.parse(text.getBytes(ISO_8859_1), 0, text.length()));
     }

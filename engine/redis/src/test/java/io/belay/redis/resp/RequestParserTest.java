@@ -148,7 +148,7 @@ class RequestParserTest
     }
 
     @Test
-    void shouldParseValidRequestsExactlyAndDamagedOnesAlikeHoweverTheyAreCut()
+    void shouldParseValidAndCorruptRequestsIndependentlyOfFragmentation()
     {
         FuzzRun.of("Redis requests", 20_000, this::fuzz);
     }

@@ -14,7 +14,7 @@ class StreamIdsTest
 {
     @ParameterizedTest
     @ValueSource(strings = {"", "-", "1-", "-1", "1-2-3", "a", "1-*", "18446744073709551616", ">"})
-    void shouldRejectWhatIsNoId(final String id)
+    void shouldRejectInvalidId(final String id)
     {
         assertThrows(CommandException.class, () -> StreamIds.floor(id, false));
     }

@@ -14,7 +14,7 @@ class ProgressTest
     private long nowNs = -1;
 
     @Test
-    void shouldBeSilentWhenThereIsNoTerminal()
+    void shouldPrintNothingWithoutTerminal()
     {
         final Progress progress = new Progress(null, () -> nowNs, 100, "entries");
         nowNs += TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +25,7 @@ class ProgressTest
     }
 
     @Test
-    void shouldShowHowFarItIsFromTimeToTimeAndTakeTheLineAway()
+    void shouldShowProgressPeriodicallyAndClearLine()
     {
         final Progress progress = new Progress(new PrintWriter(out), () -> nowNs, 200, "entries");
         progress.update(10, 1);
@@ -46,7 +46,7 @@ class ProgressTest
     }
 
     @Test
-    void shouldTellRateAndTimeLeftWhenWorkIsLong()
+    void shouldShowRateAndRemainingTimeForLongTasks()
     {
         final Progress progress = new Progress(new PrintWriter(out), () -> nowNs, 1000, "frames");
         nowNs += TimeUnit.MINUTES.toNanos(10);

@@ -22,7 +22,7 @@ class EntryPrinterTest
     private final WalEntries entries = new WalEntries(MARKET);
 
     @Test
-    void shouldShowBytesWhenAMessageIsShorterThanItsLayoutSays()
+    void shouldShowBytesWhenMessageIsShorterThanSchemaRequires()
     {
         final UnsafeBuffer mark = NextSchema.sessionMark(MARKET, 9, 5);
         final String line = print(Format.TEXT, Payload.TEXT, NextSchema.ir(), mark, mark.capacity() - 1);
@@ -33,7 +33,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldShowBytesWhenTheLayoutIsUnknown()
+    void shouldShowBytesForUnknownTemplate()
     {
         final UnsafeBuffer pulse = NextSchema.pulse(-3);
 
@@ -45,7 +45,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldPrintAFrameForPeople()
+    void shouldPrintFrameAsText()
     {
         names.add(MARKET);
         entries.epochStart(1).frame("BUY \"5\"\n");
@@ -114,7 +114,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldShowNoTimeThatIsOfTheEntryBefore()
+    void shouldOmitTimestampInheritedFromPreviousEntry()
     {
         names.add(MARKET);
         entries.epochStart(1).frame("BUY");
@@ -164,7 +164,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldSayHowMuchOfALaterMessageThisLayoutDoesNotCover()
+    void shouldReportBytesOfNewerMessageNotCoveredBySchema()
     {
         final UnsafeBuffer frame = NextSchema.frame(MARKET, 9, 5, "BUY");
         final String line = print(Format.TEXT, Payload.TEXT, SchemaIr.ofThisBuild(), frame, frame.capacity());
@@ -174,7 +174,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldPrintEveryKindOfFieldOfAnEntryThatIsNew()
+    void shouldPrintEveryFieldTypeOfNewerEntry()
     {
         final UnsafeBuffer mark = NextSchema.sessionMark(MARKET, 9, 5);
         final String line = print(Format.JSON, Payload.HEX, NextSchema.ir(), mark, mark.capacity());
@@ -197,7 +197,7 @@ class EntryPrinterTest
     }
 
     @Test
-    void shouldMarkADeadEntry()
+    void shouldMarkSupersededEntry()
     {
         entries.epochStart(1).frame("BUY");
         final EntryView view = new EntryView()

@@ -25,7 +25,7 @@ class PacerTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoSpeed()
+    void shouldRejectInvalidSpeed()
     {
         for (final String wrong : List.of("", "x", "1", "0x", "0.0x", "-1x", "1.x", ".5x", "1e3x", "NaNx", "MAX", "1x "))
         {
@@ -42,7 +42,7 @@ class PacerTest
     }
 
     @Test
-    void shouldKeepTheTimesOfTheFramesShortenedByTheSpeed()
+    void shouldScaleFrameIntervalsBySpeed()
     {
         final Pacer pacer = new Pacer(Speed.parse("10x"), () -> nowNs);
         assertEquals(0, pacer.remainingNs(hlc(0)));
@@ -71,7 +71,7 @@ class PacerTest
     }
 
     @Test
-    void shouldSendAtOnceWhatIsOlderThanTheFirstFrame()
+    void shouldSendFrameOlderThanFirstImmediately()
     {
         final Pacer pacer = new Pacer(Speed.parse("1x"), () -> nowNs);
         pacer.remainingNs(hlc(100));

@@ -122,7 +122,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldHandAFrameOverAgainUntilItIsTaken() throws IOException, CommandException
+    void shouldRedeliverFrameUntilAccepted() throws IOException, CommandException
     {
         target.refusals = 1_000;
         final Replay replay = replay(target, () -> false, null);
@@ -135,7 +135,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldGoOnWhereItWasStopped() throws IOException, CommandException
+    void shouldResumeAfterStop() throws IOException, CommandException
     {
         final Replay replay = replay(target, () -> target.txids.size() >= 2, null);
         replay.run(files(), dead(files()));
@@ -150,7 +150,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldStopWhenTheTargetHasNoRoom() throws IOException, CommandException
+    void shouldStopWhileTargetIsBackPressured() throws IOException, CommandException
     {
         target.refusals = Integer.MAX_VALUE;
         final Replay replay = replay(target, () -> target.refused >= 3, null);
@@ -162,7 +162,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldKnowHowFarItCameWhenTheTargetFails()
+    void shouldTrackProgressWhenTargetFails()
     {
         target.failingTxid = 4;
         final Replay replay = replay(target, () -> false, null);
@@ -173,7 +173,7 @@ class ReplayTest
     }
 
     @Test
-    void shouldEndAtThePresentEndOfAJournalThatGoesOn() throws IOException, CommandException
+    void shouldStopAtCurrentEndOfGrowingJournal() throws IOException, CommandException
     {
         final SupersededEntries dead = dead(files());
         journal.append(btc.supersede(2, 2, btc.epoch()));
