@@ -360,7 +360,8 @@ class VerifyCommandTest
         Files.delete(summary(first));
         Files.delete(first);
 
-        assertVerifyAndOpenFail(" are missing: the oldest file is " + files().get(0) + ", and there is no intact retention marker ");
+        assertVerifyAndOpenFail(
+            " are missing: the oldest file is " + files().get(0) + ", and there is no intact retention marker ");
     }
 
     @Test

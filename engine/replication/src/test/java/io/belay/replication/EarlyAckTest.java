@@ -8,7 +8,7 @@ import io.belay.journal.MemoryJournal;
 import org.junit.jupiter.api.Test;
 
 /** The early word: both journals have an append, and neither has synced it yet. */
-class HeldTest
+class EarlyAckTest
 {
     private final TestCluster cluster = TestCluster.live();
 

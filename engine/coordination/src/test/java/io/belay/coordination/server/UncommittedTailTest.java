@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members that come back with more than the leader has. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
-class LongLogTest
+class UncommittedTailTest
 {
     private static final long WHILE_ALONE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What markets remember of their clients, over restarts, sealing and retention. */
 @Tag("slow")
-class EncryptedClientsTest
+class ClientWindowsRecoveryTest
 {
     private static final long MARKET = Frames.MARKET;
     private static final long CLIENT = 7;

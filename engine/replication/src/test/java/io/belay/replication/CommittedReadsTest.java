@@ -15,7 +15,7 @@ import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
 /** Whoever reads a market sees what is committed, at the owner and at the standby, and nothing else. */
-class FollowingTest
+class CommittedReadsTest
 {
     private static final String MARKET = "BTC-USD";
 

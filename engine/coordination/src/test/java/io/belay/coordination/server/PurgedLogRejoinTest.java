@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member that comes back with less than the others still have. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
-class RefillTest
+class PurgedLogRejoinTest
 {
     /** Some megabytes, which are copied in more than one step. */
     private static final int MORE_COUNT = 2_000;
