@@ -171,7 +171,7 @@ class CorruptionTest
     }
 
     @Test
-    void shouldRefuseWhenTheFirstHeaderPageIsGone() throws Exception
+    void shouldRefuseMissingFirstHeaderPage() throws Exception
     {
         uncleanStop();
         final Path first = files().get(0);

@@ -153,7 +153,7 @@ class JournalLockTest
     }
 
     @Test
-    void shouldKeepRetainedLockBetweenTwoWriters() throws Exception
+    void shouldKeepReservedLockBetweenTwoWriters() throws Exception
     {
         final AutoCloseable kept = JournalLock.reserve(directory);
         lock.close();

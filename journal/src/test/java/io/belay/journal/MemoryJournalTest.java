@@ -83,7 +83,7 @@ class MemoryJournalTest extends JournalContractTest
     }
 
     @Test
-    void shouldLoseOnlyWhatWasNotSynced()
+    void shouldLoseOnlyUnsyncedEntries()
     {
         memory.append(frames.buffer(), 0, frames.frame(1, 1));
         memory.sync();

@@ -76,7 +76,7 @@ class PowerCutTest
     }
 
     @Test
-    void shouldKeepWhatWasAcknowledgedWhenPagesAreTornAndReordered() throws Exception
+    void shouldKeepAcknowledgedEntriesWhenPagesAreTornAndReordered() throws Exception
     {
         final Random random = new Random(SEED);
         System.out.println("seed " + SEED);

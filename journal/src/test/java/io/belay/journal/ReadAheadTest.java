@@ -129,7 +129,7 @@ class ReadAheadTest
     }
 
     @Test
-    void shouldRefuseAtOnceWhatRetentionHasDeleted()
+    void shouldRejectDeletedSequenceImmediately()
     {
         final MemoryJournal journal = new MemoryJournal(1);
         Journals.append(journal, frames, 9, 10);

@@ -82,7 +82,7 @@ class SealingTest
     }
 
     @Test
-    void shouldNotSealWhatIsNotDurable()
+    void shouldNotSealFileWithUnsyncedEntries()
     {
         try (ChronicleJournal journal = open(0))
         {
@@ -498,7 +498,7 @@ class SealingTest
     }
 
     @Test
-    void shouldKeepWhatAnyHolderStillNeeds()
+    void shouldKeepFilesNeededByAnyHolder()
     {
         try (ChronicleJournal journal = open(1); EntryHolder snapshots = journal.newHolder("snapshots"))
         {

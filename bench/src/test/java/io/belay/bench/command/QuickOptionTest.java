@@ -74,7 +74,7 @@ class QuickOptionTest
     }
 
     @Test
-    void shouldTakeZeroRoundsOfAComparisonAsTheDefault() throws IOException
+    void shouldUseDefaultForZeroComparisonRounds() throws IOException
     {
         assertEquals(firstLine("compare --only belay"), firstLine("compare --only belay --rounds 0"));
         assertTrue(output("compare --only belay --rounds 0").contains("1 systems, 10 rounds"));

@@ -99,7 +99,7 @@ class BelayClientTest
     }
 
     @Test
-    void shouldKeepWhatIsInFlightWhenTheNodeGrantsASecondSession()
+    void shouldKeepInFlightAppendsWhenNodeGrantsSecondSession()
     {
         final Market market = rig.connect().market();
         rig.append(market, 10);

@@ -100,7 +100,7 @@ class CoordinatorArbiterTest
 
     /** Its first word of a market may be that it wants to go on alone. */
     @Test
-    void shouldLearnMarketNameFromAnyFirstRequest()
+    void shouldAcceptPermissionReturnAfterCoordinatorsRestartWithEmptyState()
     {
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));

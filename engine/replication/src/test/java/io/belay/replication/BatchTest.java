@@ -88,7 +88,7 @@ class BatchTest
     }
 
     @Test
-    void shouldRefuseWhatExceedsTheWindow()
+    void shouldRefuseAppendsExceedingWindow()
     {
         cluster.askForBatches();
         batch(1, Collections.nCopies(TestCluster.CLIENT_WINDOW + 2, "a").toArray(String[]::new));

@@ -79,7 +79,7 @@ class CommittedReadsTest
 
     /** An operator accepts that alpha gives up what it had gone on with alone, and what was read there. */
     @Test
-    void shouldNotSkipReplacementsOfEntriesAlreadyRead()
+    void shouldReportDivergedLogWhenReadEntriesAreReplaced()
     {
         nodes.markets.clear();
         nodes.markets.add(new MarketDefinition(

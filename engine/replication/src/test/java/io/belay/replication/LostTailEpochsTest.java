@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LostTailEpochsTest
 {
     @Test
-    void shouldAssignNoTxidWhenStandbyJournalIsReplacedDuringTailFetch()
+    void shouldAssignNoTxidWithPartlyRecoveredLogAndReplacedStandbyJournal()
     {
         final TestCluster cluster = TestCluster.live();
         for (int i = 0; i < 10; i++)

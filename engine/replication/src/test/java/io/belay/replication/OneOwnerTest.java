@@ -177,7 +177,7 @@ class OneOwnerTest
     }
 
     @Test
-    void shouldContinueWithSurvivingDataWhenOperatorWritesOffUnresponsiveNode()
+    void shouldContinueWithSurvivingDataAfterForcedPromotion()
     {
         replaceDiskOfAlphaWhileGammaIsSilent();
         final String promoted = beta.command(Command.PROMOTE, BTC, "beta", true, false);

@@ -36,7 +36,7 @@ class HistoryBranchTest
     }
 
     @Test
-    void shouldCallAHistoryAbandonedOnlyIfItEndedBeforeTheFork() throws IOException
+    void shouldReportHistoryAsAbandonedOnlyIfItEndedBeforeFork() throws IOException
     {
         production.put(store, 1, 40);
         production.upTo(20).pause(HOUR_MS).force().to(30).put(store, 21, 30);

@@ -232,7 +232,7 @@ class ColdFilesTest
     }
 
     @Test
-    void shouldNotTakeATruncatedObjectAsStoredAndRestoreFromItsReplacement() throws IOException
+    void shouldNotCountTruncatedObjectAsStoredAndRestoreFromReplacement() throws IOException
     {
         store.objects.put(OBJECT, new byte[7]);
         add("a", BYTES, "self");

@@ -109,7 +109,7 @@ class ShardDiagnosisTest
     }
 
     @Test
-    void shouldTellARunningMoveFromOneThatCannotFinish()
+    void shouldDistinguishRunningFromStuckMove()
     {
         map = ShardMap.original("one").with(null).with(new ShardOperation(
             1, List.of(new RangeMove(MOVED, "one", "two")), null, new ShardOperation.Progress(1, 2, 1, 0)));

@@ -11,7 +11,7 @@ class PendingAppendsChecksTest
     private final PendingAppends pending = new PendingAppends(16);
 
     @Test
-    void shouldRefuseToRepeatWhatIsNotPending()
+    void shouldRejectRetryOfAppendThatIsNotPending()
     {
         pending.add(5, 0, 0, 0, 0);
         pending.add(6, 0, 0, 0, 0);
