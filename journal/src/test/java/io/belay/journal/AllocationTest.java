@@ -43,8 +43,8 @@ class AllocationTest
             journal.allowStoredBatches(true);
             Journals.keepHouse(journal);
 
-            // What the first rounds load and compile is not what each append costs. The best of some rounds counts,
-            // since the compiler may still be at work in any one of them.
+            // The first rounds load classes and compile code. Take the best round, because the compiler may be active in any of
+            // them.
             long least = Long.MAX_VALUE;
             for (int round = 0; round < 4; round++)
             {

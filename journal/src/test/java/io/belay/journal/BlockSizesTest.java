@@ -21,9 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * File systems that are not written past their page cache in blocks of 4 KiB: in longer ones, or not at all.
- */
+/** File systems whose direct I/O needs blocks larger than 4 KiB, or that have no direct I/O. */
 class BlockSizesTest
 {
     private static final int KIB = 1 << 10;
@@ -32,7 +30,7 @@ class BlockSizesTest
     private Path directory;
     private final Frames frames = new Frames();
 
-    /** Takes whole blocks only. */
+    /** Accepts only whole blocks. */
     private static final class BlockDisk extends DelegatingDisk
     {
         private final int block;
@@ -61,7 +59,7 @@ class BlockSizesTest
         }
     }
 
-    /** The last block of a file is one of its own when it has another length than the file. */
+    /** The file length is not a multiple of the larger block sizes, so the last block is a special case. */
     private static JournalConfig config(final Path journal)
     {
         return new Journals(WriteMode.DIRECT).small(journal).withCycleBytes(516 * KIB);
@@ -72,7 +70,7 @@ class BlockSizesTest
         return ChronicleJournal.open(config(journal), SystemEpochClock.INSTANCE, JournalListener.NONE, disk);
     }
 
-    /** Appends, seals and reads back, live and past the page cache. */
+    /** Appends, seals and reads back, both live and with direct I/O. */
     private void use(final ChronicleJournal journal)
     {
         final int files = journal.cycles().size() + 2;
@@ -153,7 +151,7 @@ class BlockSizesTest
         final Path mount = Files.createDirectory(directory.resolve("mount"));
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw"))
         {
-            file.setLength(320L << 20); // XFS makes no smaller ones.
+            file.setLength(320L << 20); // The minimum size for XFS.
         }
 
         assumeTrue(

@@ -16,11 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Journals whose checksums are right and whose numbers are nonsense, as a program with a fault would write them: no
- * checksum can tell, so all that is asked is a typed refusal or a journal that goes on, in bounded memory, and that
- * {@code belay verify} refuses what opening refuses.
+ * Opens journals with valid checksums but invalid values, as a buggy program would write them. Opening must succeed or throw a
+ * typed exception, in bounded memory. {@code belay verify} must reject every journal that cannot be opened.
  * <p>
- * To run for long: {@code -Dtest=ChecksummedGarbageFuzzTest -Dbelay.fuzz.seconds=3600}, see {@link FuzzRun}.
+ * For a long run, use {@code -Dtest=ChecksummedGarbageFuzzTest -Dbelay.fuzz.seconds=3600}; see {@link FuzzRun}.
  */
 class ChecksummedGarbageFuzzTest
 {

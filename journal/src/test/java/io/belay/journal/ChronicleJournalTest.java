@@ -19,7 +19,7 @@ class ChronicleJournalTest extends JournalContractTest
     private final Frames frames = new Frames();
     private ChronicleJournal journal;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;

@@ -110,7 +110,7 @@ class ClientWindowsCodecTest
         assertTrue(decode(unpacked, bytes, bytes.length), "seed " + seed);
         assertSame(seed, windows, unpacked);
 
-        // What was superseded is gone from both, and what follows is taken in alike.
+        // Both tables must handle superseded and new frames in the same way.
         final long txid = windows.oldestTxid() + windows.frameCount() / 2;
         for (final ClientWindows each : new ClientWindows[]{windows, unpacked})
         {

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random histories against all of their live frames, kept naively. */
+/** Compares the deduplication table with a plain list of live frames, for random histories. */
 @Tag("slow")
 class ClientWindowsModelTest
 {
     private static final int STEPS = 30_000;
 
-    /** A client of the model: the sequences that it has in flight and when it goes on with a new one. */
+    /** A model client, with its next sequence and the sequences that it has skipped. */
     private static final class Client
     {
         private final long id;
@@ -35,7 +35,7 @@ class ClientWindowsModelTest
             this.id = id;
         }
 
-        /** Mostly the next one; now and then one is left out, or one that was left out comes late. */
+        /** Usually returns the next sequence. Sometimes skips one, or returns one that was skipped. */
         long sequence(final SplittableRandom random)
         {
             if (!refused.isEmpty() && 0 == random.nextInt(8))
@@ -98,7 +98,7 @@ class ClientWindowsModelTest
         windows.onFrame(frame.clientId(), frame.sequence(), txid, 1, frame.crc());
     }
 
-    /** A tail that dies: no more frames of a client than may die at once, and of clients that nobody else knows, too. */
+    /** Appends and supersedes a tail that is shorter than the window. It includes frames of otherwise unknown clients. */
     private static void dieAndGoOn(
         final ClientWindows windows, final int txid, final SplittableRandom random, final List<Client> clients)
     {
@@ -142,7 +142,7 @@ class ClientWindowsModelTest
         }
     }
 
-    /** Far beyond all bounds: more clients than are remembered, more frames than are held, more dead than may die. */
+    /** Far exceeds all limits: on clients, on retained frames and on superseded frames. */
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13})
     void shouldNeverReportStoredSequenceAsNewBeyondCapacity(final long seed)
@@ -207,7 +207,7 @@ class ClientWindowsModelTest
         final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         long txid = 0;
         long least = Long.MAX_VALUE;
-        // Of 40 clients, so that the oldest frames of all must go, too. The best round counts: the compiler is at work.
+        // With 40 clients, the oldest frames are evicted too. Take the best round, because the compiler may allocate.
         for (int round = 0; round < 5; round++)
         {
             final long before = threads.getCurrentThreadAllocatedBytes();

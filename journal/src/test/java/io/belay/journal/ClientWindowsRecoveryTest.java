@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What markets remember of their clients, over restarts, sealing and retention. */
+/** The deduplication tables across restarts, sealing and retention. */
 @Tag("slow")
 class ClientWindowsRecoveryTest
 {
@@ -82,7 +82,7 @@ class ClientWindowsRecoveryTest
         keepHouse(journal);
     }
 
-    /** A journal of some files, in which a client of another market appended once, long ago. */
+    /** Fills several files. An idle client has appended once, near the start. */
     private long fillWithAQuietClient(final long retentionBytes)
     {
         try (ChronicleJournal journal = open(retentionBytes))
@@ -262,7 +262,7 @@ class ClientWindowsRecoveryTest
         }
     }
 
-    /** Has no room for what markets remember. */
+    /** Fails every write of a deduplication table. */
     private static final class RefusingDisk extends DelegatingDisk
     {
         @Override
@@ -339,8 +339,8 @@ class ClientWindowsRecoveryTest
     }
 
     /**
-     * Two replicas with the same live history, of which one had dead tails: at every restart, with and without their
-     * files, both give the answers that are read off the live frames.
+     * Two replicas have the same live history, but one also has superseded tails. After every restart, with or without their
+     * table files, both must agree with the model.
      */
     @ParameterizedTest
     @ValueSource(longs = {31, 32, 33, 34})

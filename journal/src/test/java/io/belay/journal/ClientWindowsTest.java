@@ -49,7 +49,7 @@ class ClientWindowsTest
         assertEquals((int)(expectedTxid * 31), windows.foundCrc());
     }
 
-    /** Position and txid are one here. */
+    /** Positions equal txids here. */
     private void life(final long incarnation)
     {
         windows.onSession(CLIENT, incarnation, txid + 1, txid);
@@ -88,7 +88,7 @@ class ClientWindowsTest
 
         assertMadeBy(10, 5);
         assertMadeBy(7, 4);
-        assertMadeBy(0, 3); // Of a life that is not remembered: of no later one.
+        assertMadeBy(0, 3); // Its incarnation is forgotten, but is not a later one.
     }
 
     @Test
@@ -197,7 +197,7 @@ class ClientWindowsTest
     void shouldNotFindSupersededFrameWithOutlyingSequence()
     {
         frame(CLIENT, (1L << 32) + 2);
-        final long far = Long.MIN_VALUE + 3; // So far that the distance overflows, onto the place of the dead frame.
+        final long far = Long.MIN_VALUE + 3; // The distance overflows onto the superseded frame's slot.
         frame(CLIENT, far);
         supersedeFrom(2);
 

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A journal whose bytes were changed behind its back.
- */
+/** Opens journals whose files have been corrupted. */
 class CorruptionTest
 {
     private final Journals journals = new Journals(mode());
@@ -43,8 +41,7 @@ class CorruptionTest
     private Path root;
     private Path queue;
 
-    /** Several files, the first two of them sealed, closed in order. */
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;

@@ -1,8 +1,6 @@
 package io.belay.journal;
 
-/**
- * The same with journals that are written past the page cache.
- */
+/** Runs the inherited tests in the write mode DIRECT. */
 class DirectStoredBatchTest extends StoredBatchTest
 {
     @Override

@@ -279,7 +279,7 @@ class FileSnapshotStoreTest
         assertEquals(List.of(bad, good), rig.store.list(MARKET_ID));
     }
 
-    /** As the first release named them where the language has its own digits: Arabic, Persian, Bengali, Nepali and so on. */
+    /** The first release formatted file names with the locale's digits, as in Arabic, Persian, Bengali or Nepali. */
     @ParameterizedTest
     @ValueSource(strings = {"ar-EG", "fa", "bn", "mr", "ne", "my", "dz", "sat", "th-TH-u-nu-thai"})
     void shouldFindFilesNamedWithNonAsciiDigits(final String language) throws IOException

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rings that were copied from each other go their own ways, each as a list would. */
+/** Copies of a ring change independently, and each behaves like a list. */
 class FrameRingTest
 {
     /** Includes the limits of the one-word encoding. */

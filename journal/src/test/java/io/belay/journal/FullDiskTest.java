@@ -30,7 +30,7 @@ class FullDiskTest
     private final Frames frames = new Frames();
     private long nowMs = 1_800_000_000_000L;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;
@@ -51,7 +51,7 @@ class FullDiskTest
         return ChronicleJournal.open(config, () -> nowMs, JournalListener.NONE, on);
     }
 
-    /** The next attempt is due. */
+    /** Advances the clock until the next retry is due. */
     private void pass()
     {
         nowMs += IoRetry.WAIT_MS;

@@ -10,7 +10,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A market's history goes on behind a snapshot, in a journal that lacks the entries before. */
+/** A market's history continues after a snapshot, in a journal that lacks the earlier entries. */
 class HistoryBaseTest
 {
     private static final long MARKET = Frames.MARKET;
@@ -23,7 +23,7 @@ class HistoryBaseTest
     @TempDir
     private Path directory;
 
-    /** As of txid 500 at position 501, of a history that goes on to txid 510. */
+    /** Returns a head as of txid 500 at position 501, from a history that ends at txid 510. */
     private SnapshotHead head()
     {
         final MarketHistory history = new MarketHistory(MARKET);

@@ -47,7 +47,7 @@ class HousekeepingTest
             journal.sync();
             assertFalse(journal.isNextCycleReady());
 
-            // What was written before it looked is worth hurrying for, until the next file is as far.
+            // Housekeeping is urgent until the next file is prepared as far as the current one is written.
             int work = journal.housekeeping().doWork();
             assertEquals(JournalHousekeeping.URGENT, work);
             work = journal.housekeeping().doWork();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What {@link ChecksummedGarbageFuzzTest} and {@link RecoveryFuzzTest} have found, each alone: numbers that are nonsense under
- * checksums that are right, and things that stand where files should.
+ * Regression tests for the findings of {@link ChecksummedGarbageFuzzTest} and {@link RecoveryFuzzTest}: invalid values with valid
+ * checksums, and paths that are not regular files.
  */
 class InvalidContentTest
 {
@@ -79,7 +79,7 @@ class InvalidContentTest
         }
     }
 
-    /** Writes into the header message of the second file, and seals it. */
+    /** Overwrites a value in the second file's header, and recomputes the checksum. */
     private void overwriteHeader(final int offset, final int value) throws IOException
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(Files.readAllBytes(files.get(1)));
@@ -108,7 +108,7 @@ class InvalidContentTest
     @Test
     void shouldIgnoreSummaryWithWrongFileLength() throws Exception
     {
-        // A file of the last run: it is cut behind its end when it goes among the settled ones.
+        // A file of the last run is truncated at its end when it is moved to the settled files.
         final Path queue = root.resolve(JournalPaths.QUEUE);
         final Path first = files.stream().filter(path -> queue.equals(path.getParent())).findFirst().orElseThrow();
         assertNotEquals(first, files.get(files.size() - 1));

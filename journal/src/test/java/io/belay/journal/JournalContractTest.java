@@ -12,9 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What every journal does, on a disk or in memory.
- */
+/** The tests that both the file journal and the in-memory journal must pass. */
 abstract class JournalContractTest
 {
     private final Frames frames = new Frames();

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The files of a journal that another process opens at the same time.
- */
+/** Reads a journal's files while a writer opens or uses them. */
 @Timeout(300)
 class JournalFilesTest
 {
@@ -38,7 +36,7 @@ class JournalFilesTest
     private byte[] lastByte;
     private int lastByteOffset;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;
@@ -122,7 +120,7 @@ class JournalFilesTest
             final AtomicReference<CompletableFuture<Void>> rest = new AtomicReference<>();
             final EntryHandler handler = (sequence, buffer, offset, length) ->
             {
-                if (7 == sequence) // The next step comes upon the torn entry.
+                if (7 == sequence) // The next step reaches the torn entry.
                 {
                     rest.set(CompletableFuture.runAsync(() -> mend(file)));
                 }
@@ -136,7 +134,7 @@ class JournalFilesTest
         }
     }
 
-    /** So many whole entries and one of which the last byte has not arrived. */
+    /** Writes a number of complete entries, and one whose last byte is wrong. */
     private Path journalWithATornEnd(final int whole) throws IOException
     {
         final Path path;
@@ -160,7 +158,7 @@ class JournalFilesTest
         try (FileChannel channel =
             FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE))
         {
-            // Without the end mark of the stop in order, as in the file of a journal that is open.
+            // Remove the end mark of the clean stop, so that the file looks like that of an open journal.
             channel.write(ByteBuffer.allocate(8), (lastByteOffset + 1 + 3) & -4);
             lastByte = new byte[1];
             channel.read(ByteBuffer.wrap(lastByte), lastByteOffset);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The system drops a lock when its process closes any descriptor of the file, so whatever happened here, another process is
- * asked whether it is still kept out.
+ * The kernel releases a lock when its process closes any descriptor of the file. These tests therefore use another process to
+ * check that the lock is still held.
  */
 class JournalLockTest
 {
@@ -96,7 +96,7 @@ class JournalLockTest
         assertStillHeld();
     }
 
-    /** The JVM forgets a lock of which nobody keeps the object, and would give it to a second one. */
+    /** The JVM forgets a lock whose object was garbage collected, and would grant it again. */
     @Test
     void shouldRefuseSecondOpenAfterGarbageCollection() throws IOException
     {

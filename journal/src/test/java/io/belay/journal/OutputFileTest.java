@@ -70,7 +70,7 @@ class OutputFileTest
         assertEquals("cannot write /dev/full: No space left on device", ex.getMessage());
     }
 
-    /** The system takes what there is room for, and says so only with the next piece. */
+    /** The kernel writes as much as fits, and fails only the next write. */
     @Test
     void shouldDetectPartialWriteOnNearlyFullDisk() throws IOException, InterruptedException
     {
@@ -86,7 +86,7 @@ class OutputFileTest
         assertEquals(List.of("file"), names());
     }
 
-    /** A process whose files may have some kilobytes. */
+    /** Runs with a file size limit of a few kilobytes. */
     static final class BigWriter
     {
         private BigWriter()

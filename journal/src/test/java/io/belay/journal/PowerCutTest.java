@@ -23,15 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What a power cut leaves is opened again: built from what was forced, and from what the kernel may have written
- * besides.
+ * Recovers from simulated power cuts. Each image has the fsynced data, and possibly other pages that the kernel has written back.
  */
 class PowerCutTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", 1);
     private static final int ROUNDS = Integer.getInteger("belay.test.cuts", 8);
-    /** In bytes. It divides no length of an entry, so each place in one is cut. */
+    /** In bytes. It divides no entry's length, so the cuts reach every offset within an entry. */
     private static final int CUT_STEP = 7;
 
     @TempDir
@@ -39,7 +38,7 @@ class PowerCutTest
     private final StableDisk disk = new StableDisk();
     private final Frames frames = new Frames();
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;
@@ -239,7 +238,7 @@ class PowerCutTest
         cutWhileTheFilesBehindTheHoleGo();
     }
 
-    /** As a process leaves it that dies after its first 40 entries were synced, and files behind them not; one of these. */
+    /** Imitates a crash in which only the first 40 entries were fsynced, and returns one of the later files. */
     private Path journalWithFilesThatWereNotSynced(final int file) throws IOException
     {
         final Path root = directory.resolve("journal");
@@ -256,7 +255,7 @@ class PowerCutTest
         }
     }
 
-    /** They go first. A cut keeps the old names or the new ones, by chance. */
+    /** Those files are deleted first. A cut randomly keeps the old or the new directory entries. */
     private void cutWhileTheFilesBehindTheHoleGo() throws IOException
     {
         final Random random = new Random(SEED);
@@ -266,7 +265,7 @@ class PowerCutTest
         }
     }
 
-    /** A node that was started and stopped leaves a file without an entry, which goes at the next start. */
+    /** A node that starts and stops leaves a file without entries, which the next start deletes. */
     @Test
     void shouldRecoverAfterPowerFailureWhenRetentionDeletedFilesFollowingEmptyCycle() throws Exception
     {
@@ -286,7 +285,7 @@ class PowerCutTest
         }
     }
 
-    /** Versions up to 0.2 did not see to it that the deletion of such a file outlives a cut. */
+    /** Releases up to 0.2 did not fsync the deletion of such a file. */
     @Test
     void shouldOpenJournalInWhichFileWithoutEntriesReappeared() throws Exception
     {
@@ -361,7 +360,7 @@ class PowerCutTest
         assertTrue(step > 8, () -> "the recovery forced only " + last + " times");
     }
 
-    /** Cuts the power at a force of the recovery, unless that is done before, and opens what is left. */
+    /** Cuts the power at the n-th fsync of a recovery, unless it finishes earlier, and opens the resulting image. */
     private boolean isRecoveryCut(final long acknowledged, final int force, final Random random) throws IOException
     {
         final Path image = directory.resolve("begun");

@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Journals of other processes: killed, in use, or watched by the kernel's eyes.
- */
+/** Journals written by other processes, which are killed, still running, or traced with strace. */
 class ProcessTest
 {
     private final Journals journals = new Journals(mode());
@@ -31,7 +29,7 @@ class ProcessTest
     @TempDir
     private Path directory;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;
@@ -62,7 +60,7 @@ class ProcessTest
                 final long target = before + 1 + random.nextInt(8000);
                 while (WriterProcess.acknowledged(acknowledgedFile()) < target && process.isAlive())
                 {
-                    LockSupport.parkNanos(100_000); // The writer needs the processor.
+                    LockSupport.parkNanos(100_000); // Leave the CPU to the writer.
                 }
             }
             finally
@@ -89,7 +87,7 @@ class ProcessTest
             assertTrue(refusal.getMessage().contains("process " + process.pid()), refusal.getMessage());
             assertTrue(refusal.getMessage().contains(directory.resolve("journal").toString()), refusal.getMessage());
 
-            // But it may be read from here.
+            // Reading is still allowed.
             final JournalFiles files = JournalFiles.open(directory.resolve("journal"));
             final long readable = WriterProcess.acknowledged(acknowledgedFile());
             assertTrue(Journals.readAll(files.newReader(1)) >= readable);

@@ -23,9 +23,7 @@ import net.openhft.chronicle.wire.DocumentContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Files that are written past the queue are the queue's own, to the byte before the first entry and to any tailer.
- */
+/** Files written with direct I/O have exactly Chronicle Queue's preamble, and its tailer can read them. */
 class QueuePreambleTest
 {
     private static final int META_DATA = 0x4000_0000;
@@ -35,7 +33,7 @@ class QueuePreambleTest
     @TempDir
     private Path directory;
 
-    /** When a new version of the queue writes something else, the lines of the resource are those that this shows. */
+    /** If a new version of Chronicle Queue writes other bytes, the failure shows the new lines for the resource. */
     @Test
     void shouldMatchPreambleWrittenByChronicleQueue() throws IOException
     {
@@ -53,7 +51,7 @@ class QueuePreambleTest
         }
     }
 
-    /** Where the first document stands that is data, and not the queue's own. */
+    /** Returns the offset of the first document that is not the queue's metadata. */
     private static int firstDocumentOffset(final Path file) throws IOException
     {
         final ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
@@ -104,7 +102,7 @@ class QueuePreambleTest
         return sequences;
     }
 
-    /** As the resource has it: each stretch that is not all zeros, after its offset. */
+    /** Formats bytes as in the resource: the offset and content of each stretch that is not all zeros. */
     private static String hex(final byte[] bytes)
     {
         final StringBuilder text = new StringBuilder();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reading by another thread hands over what any reader does. */
+/** A reader with a read-ahead thread delivers the same entries as a plain reader. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReadAheadTest
 {
@@ -30,7 +30,7 @@ class ReadAheadTest
     @TempDir
     private Path directory;
 
-    /** Takes entries until the last one wanted, declines every seventh once, and answers how many were taken. */
+    /** Reads up to a sequence, declines every seventh entry once, and returns the number of entries read. */
     private long take(final JournalReader reader, final long last)
     {
         final long first = reader.nextSequence();

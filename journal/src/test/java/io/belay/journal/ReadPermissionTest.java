@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that is not there, or not yet, is no closed door. */
+/** A missing file is not reported as a permission error. */
 class ReadPermissionTest
 {
     private static final int LOOKS = 50_000;

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Journals that were damaged anywhere, at random, are opened: either that is refused with words, or there is a journal
- * of which every entry is the one that was written, in order, and none is given up of which a later one says that it
- * was on the disk. What opening refuses, {@code belay verify} refuses.
+ * Opens randomly corrupted journals. Opening must either fail with a helpful message, or yield the original entries in order,
+ * including every entry that a later one proves to have been fsynced. {@code belay verify} must reject every journal that cannot
+ * be opened.
  * <p>
- * To run for long: {@code -Dtest='*RecoveryFuzzTest' -Dbelay.fuzz.seconds=3600}, see {@link FuzzRun}.
+ * For a long run, use {@code -Dtest='*RecoveryFuzzTest' -Dbelay.fuzz.seconds=3600}; see {@link FuzzRun}.
  */
 class RecoveryFuzzTest
 {
@@ -36,7 +36,7 @@ class RecoveryFuzzTest
     private final List<FuzzImage> images = new ArrayList<>();
     private int copies;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A disk that refuses what nothing promised rests on, with any reason in any language: the journal waits, and goes on by
- * itself.
+ * Fails I/O that no acknowledged entry depends on, with any error text in any language. The journal must back off, and recover
+ * automatically.
  */
 @Tag("slow")
 class RefusedWritesTest
@@ -43,7 +43,6 @@ class RefusedWritesTest
     private final RefusingDisk disk = new RefusingDisk();
     private long nowMs = 1_800_000_000_000L;
 
-    /** What is done to a file. */
     private enum Call
     {
         WRITE, FORCE, FORCE_DIRECTORY
@@ -96,7 +95,7 @@ class RefusedWritesTest
         }
     }
 
-    /** Without these there is no next file. */
+    /** The failures that prevent the creation of the next file. */
     static Stream<Arguments> refusalsOfAFile()
     {
         return Stream.of(WriteMode.values()).flatMap((mode) -> Stream.of(
@@ -209,7 +208,7 @@ class RefusedWritesTest
         }
     }
 
-    /** What is on its way when the disk is full still has its place. */
+    /** Entries that are in flight when the disk fills up must still fit. */
     @Test
     void shouldReportNoSpaceWhileHalfAFileRemains()
     {

@@ -15,9 +15,7 @@ import io.belay.journal.disk.MachineClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Files go when time has passed, and not when somebody has set the clock.
- */
+/** Retention by age follows the elapsed time, and ignores steps of the wall clock. */
 class RetentionByAgeTest
 {
     private static final long MINUTE_MS = TimeUnit.MINUTES.toMillis(1);
@@ -169,7 +167,7 @@ class RetentionByAgeTest
         }
     }
 
-    /** Shortly after the machine's start no ages are kept, and none where an earlier release ran in between. */
+    /** No ages are recorded shortly after a reboot, or while an earlier release runs. */
     @Test
     void shouldNotCountDowntimeForFilesSealedAfterIt()
     {

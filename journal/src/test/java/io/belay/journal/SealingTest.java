@@ -39,7 +39,7 @@ class SealingTest
     private final Frames frames = new Frames();
     private long nowMs = 1_800_000_000_000L;
 
-    /** How the journals of these tests are written. */
+    /** Overridden by the subclass that tests direct I/O. */
     WriteMode mode()
     {
         return WriteMode.QUEUE;
@@ -69,7 +69,7 @@ class SealingTest
         journal.sync();
     }
 
-    /** Of a journal with three, which is closed. */
+    /** Writes and closes a journal of three files, and returns the first. */
     private Path firstSealedFile()
     {
         try (ChronicleJournal journal = open(0))
@@ -312,7 +312,7 @@ class SealingTest
             final long last = journal.durableSequence();
             while (null == journal.cycles().get(journal.cycles().size() - 2).summary())
             {
-                journal.housekeeping().doWork(); // Only then the first files go.
+                journal.housekeeping().doWork(); // Only then are the first files deleted.
             }
 
             disk.beforeForce(() -> openAfterCut(disk, root, cuts[0]++, last));
@@ -329,7 +329,7 @@ class SealingTest
         final Path image = directory.resolve("image-" + cut);
         try
         {
-            // By chance the kernel has written names that nobody forced, or has not.
+            // Directory entries that were not fsynced survive at random.
             disk.cut(root, image, new Random(cut), 0);
         }
         catch (final IOException ex)
@@ -523,7 +523,7 @@ class SealingTest
         }
     }
 
-    /** Of two holders with a limit the larger one counts; what neither pays for goes, the oldest first. */
+    /** The larger limit of two holders applies. Files beyond both limits are deleted, oldest first. */
     @Test
     void shouldLimitBytesRetainedForHolder()
     {

@@ -16,15 +16,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The power is cut at each force, and between them: what is left is a snapshot that was whole before, or is whole now.
- */
+/** Cuts the power at and between the fsyncs. Either the old or the new snapshot must survive intact. */
 @Tag("slow")
 class SnapshotPowerCutTest
 {
     private static final long MARKET_ID = SnapshotRig.MARKET_ID;
     private static final byte[] FIRST = SnapshotRig.random(1, 30_000);
-    private static final byte[] SECOND = SnapshotRig.random(2, 9 << 20); // Longer than what is forced at a time.
+    private static final byte[] SECOND = SnapshotRig.random(2, 9 << 20); // More than is written between two fsyncs.
     private static final int CUTS_PER_FORCE = 4;
 
     @TempDir
@@ -87,7 +85,7 @@ class SnapshotPowerCutTest
             assertEquals(first, stored.get(stored.size() - 1), image::toString);
         }
 
-        // All that are cut after the commit, and nearly none before it.
+        // The new snapshot is in every image from after the commit, and in few from before it.
         assertTrue(secondCount >= CUTS_PER_FORCE && secondCount <= 2 * CUTS_PER_FORCE, "new ones: " + secondCount);
     }
 
@@ -123,7 +121,7 @@ class SnapshotPowerCutTest
         assertTrue(refused > 0 && refused < images.size(), "refused: " + refused);
     }
 
-    /** Whether what was left could be completed; otherwise it is dropped. */
+    /** Resumes the transfer, and returns whether it could be completed. Otherwise the partial file is dropped. */
     private static boolean goOn(final SnapshotRig rig, final StoredSnapshot source, final byte[] whole)
     {
         final SnapshotReceipt receipt = rig.store.resume(MARKET_ID);

@@ -141,7 +141,7 @@ class SnapshotReceiptTest
     {
         for (final int cut : new int[]{0, 1, source.headLength() - 1, source.headLength(), 70_000, whole.length})
         {
-            append(receive(), cut, 30_000); // Not closed: the process is gone.
+            append(receive(), cut, 30_000); // Not closed, as in a crash.
             rig.open();
             final SnapshotReceipt receipt = rig.store.resume(MARKET_ID);
             assertEquals(cut, receipt.length());

@@ -21,10 +21,10 @@ import java.util.jar.JarFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** What Aeron reads only once shows only where its classes are fresh. */
+/** Aeron reads some settings only once, so these tests load its classes again. */
 class AeronKeysTest
 {
-    /** Answers what Aeron made of keys that it reads only once. */
+    /** Returns the values that Aeron has taken from the settings that it reads only once. */
     public static final class Effect implements Callable<String>
     {
         @Override

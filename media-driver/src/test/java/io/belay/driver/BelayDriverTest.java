@@ -84,7 +84,7 @@ class BelayDriverTest
         assertEquals("1,BTC-USD", Files.readString(precious));
     }
 
-    /** They outlive a driver. */
+    /** Readers outlive a driver. */
     @Test
     void shouldStartAndStopWhileReadersWriteToDirectory() throws Exception
     {
@@ -122,7 +122,7 @@ class BelayDriverTest
             }
             catch (final IOException ignore)
             {
-                // The directory is being made anew.
+                // The directory is being recreated.
             }
 
             LockSupport.parkNanos(WRITE_INTERVAL_NS);
@@ -345,7 +345,7 @@ class BelayDriverTest
         }
     }
 
-    /** A thread that meets a page which the file system cannot give, as in a full /dev/shm, dies of an error. */
+    /** Throws the Error that a thread gets when it touches a mapped page on a full /dev/shm. */
     public static final class Dying implements IdleStrategy
     {
         private static volatile boolean isTime;
@@ -370,7 +370,7 @@ class BelayDriverTest
         @Override
         public void reset()
         {
-            // Nothing to forget.
+            // There is no state to reset.
         }
     }
 

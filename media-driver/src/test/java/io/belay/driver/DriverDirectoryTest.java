@@ -100,7 +100,7 @@ class DriverDirectoryTest
         clock.update(System.currentTimeMillis() + 2 * HEARTBEAT_MAX_AGE_MS);
         try (LivenessLocks.LockedFile lock = DriverLivenessLock.acquire(frozen))
         {
-            System.gc(); // Java forgets a lock that nobody refers to.
+            System.gc(); // The JVM forgets an unreachable lock.
             assertEquals(Integer.MAX_VALUE, new DriverDirectory(frozen, clock).livePid(), lock::toString);
         }
 
@@ -129,7 +129,7 @@ class DriverDirectoryTest
         assertTrue(System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(2), "nothing is to be waited for");
     }
 
-    /** Runs a driver until it is killed, and looks at it before, which must not cost it its lock. */
+    /** Runs a driver until it is killed. It first checks its own liveness lock, which must not release the lock. */
     static final class LivingDriver
     {
         private LivingDriver()
@@ -148,7 +148,7 @@ class DriverDirectoryTest
         }
     }
 
-    /** One is killed; the next one ends when its only thread does. */
+    /** The first program is killed, and the second returns from main. */
     @Test
     void shouldCleanUpAfterProgramsThatDoNotCloseEmbeddedDriver() throws Exception
     {
@@ -187,7 +187,7 @@ class DriverDirectoryTest
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /** Such a program. */
+    /** A program that launches a driver, and never closes it. */
     static final class Forgetful
     {
         private Forgetful()
@@ -227,7 +227,7 @@ class DriverDirectoryTest
         assertTrue(ex.getMessage().contains("an incompatible version"), ex.getMessage());
     }
 
-    /** As a driver leaves it that is killed. */
+    /** Copies a running driver's directory, which then looks like that of a killed driver. */
     private Path copyOfALivingOne(final String name) throws IOException
     {
         final Path live = folder.resolve("live");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Single datagrams to a socket of a driver. Their frames are none of Aeron's, so the driver counts each that it has opened. */
+/** Sends single datagrams to a driver. They contain no valid Aeron frame, so the driver counts each one that it decrypts. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EncryptedSocketTest
 {
@@ -86,7 +86,7 @@ class EncryptedSocketTest
             LongStream.of(aeron.countersReader().getCounterValue(SystemCounterDescriptor.INVALID_PACKETS.id()))).toArray();
     }
 
-    /** Null when it is opened. */
+    /** Returns null if the datagram was decrypted. */
     private Refusal send(final byte[] datagram) throws IOException
     {
         final long[] before = counts();

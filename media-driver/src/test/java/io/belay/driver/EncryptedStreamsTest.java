@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Aeron's streams between drivers that seal. */
+/** Aeron streams between drivers that encrypt their datagrams. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EncryptedStreamsTest
 {
@@ -163,7 +163,7 @@ class EncryptedStreamsTest
         Await.until("an error", () -> 1 == aeron.countersReader().getCounterValue(SystemCounterDescriptor.ERRORS.id()));
     }
 
-    /** One sealed datagram goes to two sockets of a driver, of which one is made by no supplier. */
+    /** One encrypted datagram goes to two sockets of a driver. Aeron creates one of them without the endpoint supplier. */
     @ParameterizedTest
     @ValueSource(strings = {"frugal", "dev", "throughput"})
     void shouldCarryAStreamWithSeveralDestinations(final String profile)
@@ -204,7 +204,7 @@ class EncryptedStreamsTest
         assertEquals(0, counters.refused(Refusal.FOREIGN));
     }
 
-    /** Loses one datagram in twenty, both ways, and repeats as many. */
+    /** Drops one datagram in twenty in each direction, and duplicates as many. */
     private static void relay(final DatagramSocket relay, final int receiversPort, final Random random)
     {
         int sendersPort = 0;
@@ -225,7 +225,7 @@ class EncryptedStreamsTest
         }
         catch (final IOException ignore)
         {
-            // It was closed.
+            // The socket was closed.
         }
     }
 }

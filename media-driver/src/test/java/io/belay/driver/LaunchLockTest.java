@@ -24,7 +24,7 @@ class LaunchLockTest
     @TempDir
     private Path folder;
 
-    /** Adds one to the number in a file again and again, which loses some when two do it at a time. */
+    /** Repeatedly increments the number in a file. Without the lock, concurrent processes would lose updates. */
     public static void main(final String[] args)
     {
         final Path folder = Path.of(args[0]);

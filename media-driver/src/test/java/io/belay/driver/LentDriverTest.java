@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A driver that the test's thread borrows. */
+/** A driver in invoker mode, which the test's thread runs. */
 @Timeout(300)
 class LentDriverTest
 {

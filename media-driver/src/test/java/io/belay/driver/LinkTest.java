@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file is looked at by hand here. */
+/** These tests trigger each reload of the secret file themselves. */
 class LinkTest
 {
     private final String secret = SecretFile.newSecret();
@@ -118,7 +118,7 @@ class LinkTest
         assertEquals(1, said.size(), said::toString);
     }
 
-    /** As those who mount secrets into containers change them. */
+    /** Container platforms update mounted secrets in this way. */
     @Test
     void shouldFollowSwappedSymlink() throws IOException
     {

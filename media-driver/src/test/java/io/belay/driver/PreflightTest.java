@@ -58,8 +58,7 @@ class PreflightTest
     @Test
     void shouldRefuseWhenSharedMemoryDoesNotHoldFourStreams()
     {
-        // What a container gets unless asked: 64 MiB. Four streams of three 16 MiB terms need 192, and the driver's
-        // files come on top.
+        // A container gets 64 MiB by default. Four streams with three 16 MiB terms need 192 MiB, plus the driver's own files.
         final Finding finding = only(check(
             DriverConfig.of(DriverProfile.DEV), Machines.withFree("tmpfs", 0, 64L * MIB)));
 

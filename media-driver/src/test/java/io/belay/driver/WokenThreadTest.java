@@ -23,7 +23,10 @@ class WokenThreadTest
     @TempDir
     private Path folder;
 
-    /** A port that is closed is free at once, though the driver's thread slept on it; programs that ring no bell are served. */
+    /**
+     * A closed port is free immediately, even if the driver's thread was blocked on it. Clients that send no wake-up signal work
+     * too.
+     */
     @Test
     void shouldCarryMessagesToAPortThatIsClosedAndOpenedAtOnce()
     {

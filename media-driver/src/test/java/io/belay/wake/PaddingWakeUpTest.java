@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Padding occupies a stream's window until it is read, so it must wake the reader. In this package to see the wake table. */
 class PaddingWakeUpTest
 {
-    /** The driver has the first line. */
+    /** The driver has the first slot. */
     private static final int READER_LINE = 1;
 
     private BelayDriver driver;

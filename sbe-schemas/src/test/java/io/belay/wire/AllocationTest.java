@@ -9,11 +9,11 @@ import com.sun.management.ThreadMXBean;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What every receiver does with every message must leave nothing to collect. */
+/** The operations that receivers perform on every message must not allocate. */
 class AllocationTest
 {
     private static final int ROUNDS = 20_000;
-    /** Of the measurement and the compiler; one object a round is 320,000. */
+    /** From measuring and compiling. One object per round makes 320,000. */
     private static final long NOISE_BYTES = 65_536;
 
     private final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();

@@ -30,7 +30,7 @@ class Crc32cTest
     private final Crc32c crc = new Crc32c();
     private final byte[] bytes = new byte[CAPACITY];
 
-    /** Kept so that the memory of the buffer known by its address stays. */
+    /** Keeps the memory allocated for the buffer that wraps its address. */
     private final ByteBuffer pinned = ByteBuffer.allocateDirect(CAPACITY);
 
     Crc32cTest()

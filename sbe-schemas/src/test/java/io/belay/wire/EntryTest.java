@@ -311,7 +311,7 @@ class EntryTest
         return Entry.check(new UnsafeBuffer(message), 0, message.length);
     }
 
-    /** What every receiver of an entry does: the form first, since the checksum needs a whole prefix. */
+    /** Validates an entry as receivers do: the structure first, because the checksum needs a complete prefix. */
     private boolean isSound(final byte[] entry)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(entry);

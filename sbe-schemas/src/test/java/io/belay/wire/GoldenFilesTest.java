@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Layouts are a promise to every journal on disk. A golden file that no longer matches means a new schema version or a
- * mistake. {@code mvn -pl sbe-schemas test -Dtest=GoldenFilesTest -Dbelay.golden.write=true} writes them anew.
+ * Stored journals depend on the message encodings. A golden file that no longer matches means a new schema version or a mistake.
+ * To regenerate the files, run {@code mvn -pl sbe-schemas test -Dtest=GoldenFilesTest -Dbelay.golden.write=true}.
  */
 class GoldenFilesTest
 {

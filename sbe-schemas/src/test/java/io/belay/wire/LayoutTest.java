@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class LayoutTest
 {
-    private static final int TEMPLATE_ID_MAX = 65_534; // 65535 is SBE's "absent", and the generator takes even more.
+    private static final int TEMPLATE_ID_MAX = 65_534; // 65535 is SBE's null value, but the generator accepts even more.
 
     private static final Map<String, Integer> OPCODES = Map.ofEntries(
         Map.entry("wal/WalFrame", 0xA020),

@@ -32,7 +32,7 @@ class MarketIdTest
         assertThrows(IllegalArgumentException.class, () -> MarketId.of(LONGEST + "Z"));
     }
 
-    /** Computed by a second implementation of BLAKE3: the ids stand in every journal and must never change. */
+    /** Computed by another implementation of BLAKE3. The ids are stored in every journal, and must never change. */
     @ParameterizedTest
     @CsvSource({
         "BTC-USD, d5e8d107f60f5be4",

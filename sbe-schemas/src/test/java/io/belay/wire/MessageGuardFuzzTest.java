@@ -10,10 +10,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Messages of every template, damaged at random: the guard says the same whatever surrounds a message, changes nothing,
- * and passes only what its decoder reads inside of it.
+ * Checks randomly corrupted messages of every template. The guard must ignore the bytes around a message, change nothing, and
+ * accept a message only if its decoder stays within its bounds.
  * <p>
- * To run for long: {@code -Dtest=MessageGuardFuzzTest -Dbelay.fuzz.seconds=3600}, see {@link FuzzRun}.
+ * For a long run, use {@code -Dtest=MessageGuardFuzzTest -Dbelay.fuzz.seconds=3600}; see {@link FuzzRun}.
  */
 class MessageGuardFuzzTest
 {
@@ -46,7 +46,7 @@ class MessageGuardFuzzTest
         });
     }
 
-    /** What is said of a message in the middle of a stream, whose buffer goes on behind it. */
+    /** Checks a message in the middle of a larger buffer. */
     private static Defect among(final byte[] message, final byte filler)
     {
         final byte[] stream = new byte[message.length + 2 * MARGIN];

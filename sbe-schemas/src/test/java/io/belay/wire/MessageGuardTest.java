@@ -142,7 +142,7 @@ class MessageGuardTest
         assertEquals(Defect.TRUNCATED, MessageGuard.check(new UnsafeBuffer(new byte[8]), 0, -1));
     }
 
-    /** The message fills its array, so that a read outside is an exception of the buffer. */
+    /** The message fills its array, so the buffer throws on any read outside it. */
     private static void decodeIfSound(final byte[] message)
     {
         switch (check(message))
@@ -152,7 +152,7 @@ class MessageGuardTest
                 assertThrows(Throwable.class, () -> new GeneratedDecoder(message).readAll(), "refused without need");
             default ->
             {
-                // What its decoder would have made of it does not matter.
+                // A rejected message is never decoded.
             }
         }
     }

@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Layouts that no schema of ours has. The forms of those that they have are the matter of {@link MessageGuardTest}. */
+/** Layouts that Belay's schemas do not use. {@link MessageGuardTest} covers those that they do use. */
 class MessageLayoutBuilderTest
 {
     private static final int NONE = -1;

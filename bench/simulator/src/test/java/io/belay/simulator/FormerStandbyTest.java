@@ -11,7 +11,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import org.junit.jupiter.api.Test;
 
-/** An owner's new disk is filled from a node that was its standby once, with a frame that was never committed. */
+/** An owner with a new disk is resynchronised from a former standby, which has a frame that was never committed. */
 class FormerStandbyTest
 {
     private final SimWorld world = degradingWorld();
@@ -19,7 +19,7 @@ class FormerStandbyTest
     private final SimMarket market = world.ledger().market(definition.marketId());
     private final SimNode alpha = world.node(SimWorld.ALPHA);
 
-    /** The owner may go on alone in it. */
+    /** Returns a world whose first market lets the owner run degraded. */
     private static SimWorld degradingWorld()
     {
         long seed = 1;

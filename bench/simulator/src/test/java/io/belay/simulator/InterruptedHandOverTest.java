@@ -14,7 +14,7 @@ import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A market was passed on, and the node that takes it over cannot go on at once. */
+/** Hand-overs in which the new owner cannot take over immediately. */
 class InterruptedHandOverTest
 {
     private static final long SEED = 5;
@@ -34,7 +34,7 @@ class InterruptedHandOverTest
         operator.command(Command.HANDOVER, world.markets().get(3), alpha, false);
     }
 
-    /** The next try begins behind the start of the first one, which the other disk has kept. */
+    /** The next attempt begins after the first attempt's EpochStart, which the other replica has stored. */
     @Test
     void shouldTakeOverAtTheThirdTryWhenItsDiskFailsTwice()
     {
@@ -45,7 +45,7 @@ class InterruptedHandOverTest
         assertLiveAt(alpha);
     }
 
-    /** The token is here, but the term that was handed over needs the disk of the node that has died. */
+    /** This node may run degraded, but the term that was handed over needs the dead node's replica. */
     @Test
     void shouldBePromotedWhenTheOwnerDiesBeforeItHasFollowed()
     {

@@ -12,7 +12,7 @@ import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A market is handed over, and no disk keeps the entry that says that the new epoch was established. */
+/** A hand-over in which neither replica stores the new epoch's EpochEstablished. */
 class LostEstablishmentTest
 {
     private static final long SEED = 1;
@@ -42,7 +42,7 @@ class LostEstablishmentTest
         loseWhatAlphaSaidLast();
     }
 
-    /** Beta does not hear it; alpha's own disk is full just now. */
+    /** Drops the message to beta, and fills alpha's disk. */
     private void loseWhatAlphaSaidLast()
     {
         world.becomeLossy();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every planted fault is found, so that worlds without a violation mean something. */
+/** Checks that the simulator detects every planted fault. Otherwise a run without violations would prove little. */
 @Tag("slow")
 class PlantedFaultTest
 {
@@ -41,7 +41,7 @@ class PlantedFaultTest
         return assertThrows(IllegalStateException.class, () -> edit.applyTo(source)).getMessage();
     }
 
-    /** All that no longer fit the code are told at once. */
+    /** Reports all faults that no longer match the source in one failure. */
     @Test
     void shouldMatchSourceTextOfEachFault() throws IOException
     {

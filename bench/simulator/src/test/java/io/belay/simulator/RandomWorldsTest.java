@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Random worlds keep every property, and a seed is always the same world. */
+/** Random worlds violate no property, and the same seed always gives the same world. */
 class RandomWorldsTest
 {
     private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);

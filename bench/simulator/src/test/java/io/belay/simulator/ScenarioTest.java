@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The counterexamples of the rules of replication come to nothing, since the rules are kept. */
+/** The scripted counterexamples for the replication rules cause no violation while the rules are in place. */
 class ScenarioTest
 {
     @ParameterizedTest

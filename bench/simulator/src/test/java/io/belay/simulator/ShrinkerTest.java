@@ -7,7 +7,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-/** What is left of a failing schedule still fails the same way. */
+/** A shrunk schedule fails in the same way as the original. */
 class ShrinkerTest
 {
     @Test

@@ -6,7 +6,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-/** Lives of nodes are told apart by their numbers, from which their sessions are counted. */
+/** Each process of a node has its own instance number, from which its session ids are derived. */
 class SimNodeTest
 {
     private static final long SESSIONS_MAX = 1_000_000;
@@ -30,7 +30,7 @@ class SimNodeTest
         assertTrue(Math.abs(alpha.instance - before) > SESSIONS_MAX, alpha.instance + " " + before);
     }
 
-    /** Else only worlds with snapshots would meet renewals, and those have no changes of owner. */
+    /** Otherwise only worlds with snapshots would cover renewals, and those have no changes of owner. */
     @Test
     void shouldRenewCeilingsOfIdleMarketsWithAndWithoutSnapshots()
     {

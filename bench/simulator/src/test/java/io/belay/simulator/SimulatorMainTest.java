@@ -11,7 +11,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-/** What the command prints is what a reader types next. */
+/** The simulator's command line, and the commands that it prints for the user to run next. */
 class SimulatorMainTest
 {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -12,9 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A history is written by one process and read by another, in the middle of whatever the first one does.
- */
+/** One process writes a history, and another may read it at any moment. */
 class HistoryTest
 {
     private static final int KEPT = 16;

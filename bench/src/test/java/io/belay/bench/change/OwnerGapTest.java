@@ -20,7 +20,7 @@ class OwnerGapTest
     void shouldFindNoGapBeforeNewOwnerResponds()
     {
         ended(AppendState.DURABLE, 7, 900, false);
-        ended(AppendState.DURABLE, 7, 1_020, false); // It was on its way.
+        ended(AppendState.DURABLE, 7, 1_020, false); // Sent before the kill.
         ended(AppendState.IN_FLIGHT, 0, 0, false);
         ended(AppendState.UNKNOWN, 0, 1_500, false);
 
@@ -41,7 +41,7 @@ class OwnerGapTest
     @Test
     void shouldEndWhenNewOwnerAcknowledgesAppendOfOldEpoch()
     {
-        ended(AppendState.DURABLE, 6, 100, true); // After the failover before.
+        ended(AppendState.DURABLE, 6, 100, true); // After the previous failover.
         ended(AppendState.DURABLE, 7, 900, false);
         ended(AppendState.DURABLE, 7, 1_550, true);
         ended(AppendState.DURABLE, 8, 1_600, false);

@@ -12,7 +12,7 @@ class PartsCommandTest
 {
     private static final Path JAR = Path.of("/x/belay-parts.jar");
 
-    /** What follows the name of the Java program. */
+    /** Returns the command line without the java executable. */
     private static List<String> arguments(final String... line)
     {
         final List<String> command = CommandLine.populateCommand(new PartsCommand(), line).command(JAR);

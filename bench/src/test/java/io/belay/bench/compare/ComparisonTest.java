@@ -44,7 +44,7 @@ class ComparisonTest
     private String failing = "";
     private Findings found;
 
-    /** A run waits until its disk is quiet, and beside other tests no disk is. */
+    /** Uses /dev/shm, because a run waits for an idle disk, and other tests keep the real disk busy. */
     static final class Memory implements TempDirFactory
     {
         private static final Path PLACE = Path.of("/dev/shm");
@@ -57,7 +57,7 @@ class ComparisonTest
         }
     }
 
-    /** Runs a, b and c, of which b has one of the loads only, and that over many markets. */
+    /** Runs the systems a, b and c. System b has only one of the loads, spread over many markets. */
     private Comparison run(final int rounds) throws Exception
     {
         found = new Findings("compare", directory, new BenchScreen(new PrintWriter(screen), false), new QuickOption());

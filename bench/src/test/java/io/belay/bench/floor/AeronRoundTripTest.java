@@ -59,7 +59,7 @@ class AeronRoundTripTest
         {
             assertEquals(List.of(), load.run(echo, 100, 1));
             assertEquals(List.of(), load.run(echo, 10_000, 64));
-            // Many times more than the terms hold: both sides are told to wait again and again.
+            // Far more than the term buffers hold, so both sides are back pressured repeatedly.
             assertEquals(List.of(), load.run(echo, 20_000, 5_000));
         }
     }

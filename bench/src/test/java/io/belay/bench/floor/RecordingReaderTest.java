@@ -21,7 +21,7 @@ class RecordingReaderTest
     private final int counterId = counters.allocate("recorded position");
     private final RecordingReader reader = new RecordingReader(null, counters, counterId, 3);
 
-    /** Messages lie one behind the other in a term. */
+    /** Messages are adjacent in the term buffer. */
     private Action offer(final long number, final int place)
     {
         final int offset = (place - 1) * MESSAGE_BYTES;

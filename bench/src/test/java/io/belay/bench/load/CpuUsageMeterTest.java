@@ -34,7 +34,7 @@ class CpuUsageMeterTest
         final CpuUsageMeter use = new CpuUsageMeter(proc, List.of(7L));
         use.begin();
 
-        // Busy 100 more, of which 40 are ours and 20 the kernel's, out of 200.
+        // Of 200 more ticks, 100 are busy: 40 for our processes and 20 for the kernel.
         total(160, 80, 1100, 20);
         process(7, 1, 50, 30);
         process(8, 1, 60, 20);

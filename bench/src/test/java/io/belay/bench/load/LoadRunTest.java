@@ -106,12 +106,12 @@ class LoadRunTest
     @Test
     void shouldExcludeWarmUpBacklogFromRate()
     {
-        target.answerNs = 20 * MS; // What was due in the warm-up is answered in the window.
+        target.answerNs = 20 * MS; // Requests that were due in the warm-up complete in the window.
 
         final Measurement found = run.run(LoadPlan.open(20_000, 1, 20 * MS, 40 * MS));
 
         assertEquals(800, found.count());
-        // What was due in the second half of the window is answered behind it: of its 40 ms 20 ms count.
+        // Requests that were due in the second half of the window complete after it, so 20 of its 40 ms count.
         assertEquals(10_000, found.rate(), 500);
     }
 
@@ -152,7 +152,7 @@ class LoadRunTest
 
         final Measurement found = run.run(LoadPlan.open(10_000, 1, 0, 10 * MS));
 
-        // Half of the hundred requests were due while the system stood still, at most four of them had been sent.
+        // Half of the 100 requests were due during the stall, and at most four of those had been sent.
         assertEquals(100, found.count());
         final long late = HistogramText.parse(found.histogram()).getCountBetweenValues(MS, 10 * MS);
         assertTrue(late >= 38 && late <= 42, "later than a millisecond: " + late);

@@ -37,7 +37,7 @@ class JavaCommandTest
     @Test
     void shouldLaunchJarWhenParentWasLaunchedFromJar()
     {
-        // Only so do the opens in its manifest count.
+        // The manifest's Add-Opens only applies with -jar.
         assertEquals(
             List.of("java", "-jar", "/opt/belay.jar", "node", "a.properties"),
             new JavaCommand("java", List.of(), "/opt/belay.jar").with(List.of("node", "a.properties")));

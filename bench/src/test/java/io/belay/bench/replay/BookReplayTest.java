@@ -18,9 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A replay into the sample books, from a real journal, as a shell sees it.
- */
+/** Runs the command that replays a real journal into the sample order books. */
 class BookReplayTest
 {
     private static final long SEED = 20261121;
@@ -96,7 +94,7 @@ class BookReplayTest
                 journal.frame(i, i, bytes);
             }
 
-            // A tail that was taken back changes no book.
+            // A superseded tail changes no book.
             journal.frame(count + 1, count + 1, AuditedJournal.event(1)).supersede(
                 count + 1, count + 1, count + 1, count + 1);
         }

@@ -64,7 +64,7 @@ class HtmlReportTest
         {
             final String html = new HtmlReport(run, List.of()).html();
 
-            // The only address is a name: SVG's own, which a script must give to make a line.
+            // The only URL is the SVG namespace, which the script needs to create elements.
             final String others = html.replace("http://www.w3.org/2000/svg", "");
             for (final String need : List.of("http:", "https:", "//www", " src=", "href=", "url(", "@import", "fetch("))
             {
@@ -209,10 +209,11 @@ class HtmlReportTest
         assertEquals(List.of("1,000/s", "10,000/s", "100,000/s"), labels("x", rates));
         assertEquals(List.of("0", "90", "99", "99.9", "99.99", "99.999"), labels("x", percentiles));
         assertEquals(List.of("0 s", "1 s", "2 s", "3 s", "4 s", "5 s"), labels("x", time));
-        assertTrue(labels("y", time).containsAll(List.of("100 µs", "200 µs", "500 µs", "1 ms")), time); // Short: each step.
+        assertTrue(labels("y", time).containsAll(List.of("100 µs", "200 µs", "500 µs", "1 ms")), time); // A short series keeps
+                                                                                                        // every step.
     }
 
-    /** What the script of a page draws. */
+    /** Runs the page's script with Node.js, and returns what it draws. */
     private static String show(final HtmlReport page) throws IOException, InterruptedException
     {
         final Path script = Path.of("src/test/resources/io/belay/bench/report/document.js");

@@ -26,9 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Opens the page where it will be read. A script that the test adds to the page asks the browser what it shows.
- */
+/** Opens the report in a browser, with an added script that reports what is displayed. */
 @Tag("slow")
 class PageInBrowserTest
 {
@@ -119,7 +117,7 @@ class PageInBrowserTest
             rows.getAsJsonArray("aeron-cluster-1 closed-256").get(4).getAsString());
     }
 
-    /** The pointer stands near the left edge, so what it tells is a value of the lower half. */
+    /** The pointer is near the left edge, so the tooltip shows a value below the median. */
     private static void assertPlot(final BenchFile run, final JsonObject seen)
     {
         final String tip = seen.get("tip").getAsString();
@@ -137,7 +135,7 @@ class PageInBrowserTest
             "a line of " + seen.get("lineWidth") + " in a drawing of " + seen.get("plotWidth"));
     }
 
-    /** The page stands in a frame, because a browser's own window does not become as narrow as a phone. */
+    /** Loads the page in a frame, because a browser window cannot be as narrow as a phone. */
     private JsonObject see(final BenchFile run, final int width) throws IOException, InterruptedException
     {
         final Path page = folder.resolve("page.html");

@@ -12,9 +12,7 @@ import io.belay.bench.flow.MarketFlows;
 import io.belay.bench.flow.OrderEvent;
 import org.junit.jupiter.api.Test;
 
-/**
- * When a trading process sends what; an event is due every millisecond.
- */
+/** The send schedule of a trading process. One event is due every millisecond. */
 class OrdersTest
 {
     private static final long MS = 1_000_000;
@@ -25,7 +23,7 @@ class OrdersTest
             lengthMax, 1);
     }
 
-    /** How many are due at a time; each is sent. */
+    /** Sends all orders that are due, and returns their number. */
     private static int send(final Orders orders, final long nowNs)
     {
         int count = 0;

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a trading process must send again, after its own end too.
- */
+/** The appends that a trading process must retry, including after a restart. */
 class UnresolvedAppendsTest
 {
     @TempDir

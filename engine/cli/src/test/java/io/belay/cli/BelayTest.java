@@ -27,9 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The command line as a shell sees it, as far as no node is needed.
- */
+/** Tests of the command line that need no node. */
 class BelayTest
 {
     @TempDir
@@ -44,7 +42,7 @@ class BelayTest
         assertEquals("", run.out());
     }
 
-    /** What Maven is told with -Dbelay.test.rounds=7 is a property of this process too, and no node knows such a key. */
+    /** Hides system properties such as belay.test.rounds, which a node would reject as unknown settings. */
     private static CommandRun runWithoutKeysOfTheBuild(final String... args)
     {
         final Properties all = System.getProperties();
@@ -181,7 +179,7 @@ class BelayTest
             "append", "--market", "A", "--aeron-dir", folder.toString(), folder.toString());
     }
 
-    /** Whoever goes to other machines alone brings its own driver where none runs. That it cannot start, no retry mends. */
+    /** A command that only contacts other machines launches a driver if none is running. A retry cannot fix a refused launch. */
     @Test
     void shouldFailPreconditionWhenEmbeddedDriverCannotStart() throws IOException
     {
@@ -201,13 +199,13 @@ class BelayTest
         }
     }
 
-    /** It is the process's, which may read from it later. */
+    /** Standard input belongs to the process, which may read from it later. */
     @Test
     void shouldLeaveStandardInputOpen()
     {
         final AtomicBoolean isClosed = new AtomicBoolean();
         final InputStream before = System.in;
-        System.setIn(new ByteArrayInputStream(new byte[0]) // Also where a file is named "-".
+        System.setIn(new ByteArrayInputStream(new byte[0]) // Even if the file argument is "-".
         {
             @Override
             public void close()

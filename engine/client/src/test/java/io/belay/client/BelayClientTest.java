@@ -196,7 +196,7 @@ class BelayClientTest
         assertEquals(2, laterRig.client.inFlight());
     }
 
-    /** What another process has stored under the same number is then no answer for it. */
+    /** The node must then not answer with an append that another process has made under the same sequence. */
     @Test
     void shouldFlagRetryOfOwnAppend()
     {
@@ -227,7 +227,7 @@ class BelayClientTest
         return retried;
     }
 
-    /** The outcome of the first attempt may come when the caller has given it up and sent it again. */
+    /** The outcome of the first attempt may arrive after the caller has timed out and retried. */
     @Test
     void shouldReportRepeatedWhenOwnerHadAppendBeforeRetry()
     {
@@ -528,11 +528,11 @@ class BelayClientTest
             }
             if (FakeNode.CLIENT_REPLACED == node.message.getByte(CODE_OFFSET))
             {
-                continue; // Taken at its word: the market is over for this client.
+                continue; // The client would believe it, and stop using the market.
             }
             if (0xA057 == (node.message.getShort(2) & 0xFFFF))
             {
-                continue; // Would truly end the session.
+                continue; // This would really close the session.
             }
             node.send(random.nextInt(8) == 0 ? random.nextInt(OUTCOME_LENGTH) : OUTCOME_LENGTH);
             handed += rig.client.poll();
@@ -784,7 +784,7 @@ class BelayClientTest
         assertTrue(rig.nowNs - startNs >= rig.context.outcomeTimeoutNs);
         assertTrue(rig.nowNs - startNs < rig.context.outcomeTimeoutNs + 100 * SessionRig.MILLISECOND_NS);
 
-        // What is refused for good is not tried again, and nothing is waited for.
+        // A permanent refusal causes no retry and no wait.
         for (final int refusal : new int[]{1, 3, 7, 8, 9, 11, 12, 13, 16, 99, 15})
         {
             code[0] = refusal;
@@ -833,7 +833,7 @@ class BelayClientTest
             }
             else if (0 == firstAnsweredNs[0])
             {
-                // By now a try is made every 50 ms.
+                // By now the client retries every 50 ms.
                 firstAnsweredNs[0] = rig.nowNs;
                 node.outcome(FakeNode.REFUSED, 5, 12, BTC);
                 node.durable(1, BTC);

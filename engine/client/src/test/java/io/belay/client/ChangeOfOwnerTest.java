@@ -10,9 +10,7 @@ import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
 
-/**
- * A client of node alpha, whose markets come to be owned by node beta.
- */
+/** A client of node alpha, whose markets move to node beta. */
 class ChangeOfOwnerTest
 {
     private final SessionRig rig = new SessionRig();
@@ -47,7 +45,7 @@ class ChangeOfOwnerTest
         assertTrue(ex.getMessage().contains("'beta'"), ex.getMessage());
     }
 
-    /** Whoever asks for it before each append waits for nobody. */
+    /** A caller that looks up the market before each append must not block. */
     @Test
     void shouldReturnOpenMarketWhileNodeIsUnresponsive()
     {
@@ -178,7 +176,7 @@ class ChangeOfOwnerTest
         assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
     }
 
-    /** Its standby goes on long before the outcome would count as UNKNOWN. */
+    /** The standby takes over long before the outcome would time out as UNKNOWN. */
     @Test
     void shouldResendBlockingAppendAfterOwnerDies()
     {
@@ -227,7 +225,7 @@ class ChangeOfOwnerTest
         assertEquals(6, rig.append(market, 8));
     }
 
-    /** Nothing but the buffer is set: a rolling upgrade, or an operator, may take longer than a process waits by default. */
+    /** Only the resend buffer is configured. A rolling upgrade or an operator may take longer than the default timeout. */
     @Test
     void shouldOnlyPauseWhileOwnerRestarts()
     {
@@ -277,7 +275,7 @@ class ChangeOfOwnerTest
         assertAllDurableInOrder(3);
     }
 
-    /** An earlier process left it in doubt. */
+    /** An earlier process never learned the outcome of the append. */
     @Test
     void shouldResendRetryUntilDurable()
     {
@@ -288,7 +286,7 @@ class ChangeOfOwnerTest
         alpha.refusal = FakeNode.NO_QUORUM;
         rig.bytes.putInt(0, 42);
         assertEquals(1, market.retry(1, rig.bytes, 0, 8));
-        rig.bytes.putInt(0, 43); // The caller's buffer is free again.
+        rig.bytes.putInt(0, 43); // The caller may reuse its buffer.
         rig.pass(3_000);
         assertEquals(List.of(), rig.outcomes);
         assertEquals(1, rig.client.inFlight());
@@ -302,7 +300,7 @@ class ChangeOfOwnerTest
         assertEquals(alpha.appends.get(0).hex(), beta.appends.get(0).hex());
     }
 
-    /** The caller need not wait for each. */
+    /** The caller need not wait for each retry's outcome. */
     @Test
     void shouldKeepRetriesInTheirOrderWhenTheOwnerChanges()
     {
@@ -382,7 +380,7 @@ class ChangeOfOwnerTest
         assertTrue(rig.outcomes.stream().allMatch(Outcome::isDurable), rig.outcomes::toString);
     }
 
-    /** Else the two would take the append from each other for as long as it is not committed. */
+    /** Otherwise the two processes would keep displacing each other until the append is committed. */
     @Test
     void shouldNotSendAgainWhenAnotherProcessWithItsIdAwaitsTheAppend()
     {
@@ -418,7 +416,7 @@ class ChangeOfOwnerTest
         assertTrue(rig.outcomes.get(0).isDurable());
     }
 
-    /** Before that nobody can say which sequences an earlier process with its id has used. */
+    /** Until then, the sequences that an earlier process with the same id has used are unknown. */
     @Test
     void shouldAppendOnceLiveOwnerAssignsIncarnation()
     {
@@ -450,7 +448,7 @@ class ChangeOfOwnerTest
         assertEquals(List.of(1L), sequences(beta));
     }
 
-    /** The last appends of the process before it came when the market had told it what was used. */
+    /** The previous process's last appends arrived after the market had reported the highest used sequence. */
     @Test
     void shouldRenumberAfterSequenceUsedRefusal()
     {
@@ -536,7 +534,7 @@ class ChangeOfOwnerTest
         assertTrue(rig.outcomes.stream().allMatch(Outcome::isDurable));
     }
 
-    /** All have waited for as long; only the first one was sent, and nothing says that it was taken. */
+    /** Only the first append was sent, and nothing shows that it was accepted. */
     @Test
     void shouldResendOnlyNextAppendWhenFirstTimesOut()
     {
@@ -656,7 +654,7 @@ class ChangeOfOwnerTest
         final Market market = rig.connect().market();
         final FakeNode beta = rig.beside("beta");
         rig.append(market, 8);
-        rig.isNodeAsleep = true; // Killed: its streams stay until the driver has noticed.
+        rig.isNodeAsleep = true; // A killed node's streams remain until the driver notices.
         rig.pass(1_000);
         assertEquals(0, beta.appends.size());
 
@@ -668,7 +666,7 @@ class ChangeOfOwnerTest
         assertTrue(rig.outcomes.get(0).isDurable());
     }
 
-    /** No standby goes on sooner than after three heartbeats. */
+    /** A standby takes over after three heartbeats at the earliest. */
     @Test
     void shouldConnectToOtherNodesBeforeOneReplacesDeadOwner()
     {
@@ -692,7 +690,7 @@ class ChangeOfOwnerTest
         final Market market = rig.connect().market();
         alpha.answersAtOnce = true;
         rig.append(market, 8);
-        rig.isNodeAsleep = true; // Killed, or only stopped: its streams look alike for ten seconds.
+        rig.isNodeAsleep = true; // For ten seconds, a killed node looks like a paused one.
         rig.pass(3_000);
         assertTrue(rig.outcomes.get(0).isUnknown());
 
@@ -770,7 +768,7 @@ class ChangeOfOwnerTest
         assertEquals(List.of(1L), sequences(beta));
     }
 
-    /** It has received the append, and nobody will hear what became of that. */
+    /** The node receives the append, and dies before it sends the outcome. */
     private Market appendToANodeThatStartsAgain()
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);

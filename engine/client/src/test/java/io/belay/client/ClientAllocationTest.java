@@ -35,8 +35,8 @@ class ClientAllocationTest
             (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
 
         run(market, WARM_UP_COUNT);
-        // Each time a method goes over to newly compiled code may cost the thread some bytes, and a busy machine compiles
-        // late. What a round costs, it costs in each window.
+        // Switching to newly compiled code may allocate, and a busy machine compiles late. Take the best window, because a real
+        // allocation would show in all of them.
         long least = Long.MAX_VALUE;
         int windowCount = 0;
         while (least > 0 && windowCount < WINDOW_COUNT_MAX)
@@ -52,7 +52,7 @@ class ClientAllocationTest
         assertTrue(endedCount > durableCount);
     }
 
-    /** Each round appends a copy, one in place, one too long for that; and one in a hundred is never answered. */
+    /** Each round appends by copy, by claim, and with a frame too long to claim. One in a hundred gets no outcome. */
     private void run(final Market market, final int count)
     {
         for (int i = 0; i < count; i++)

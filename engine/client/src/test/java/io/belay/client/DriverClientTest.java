@@ -35,7 +35,7 @@ class DriverClientTest
 {
     private static final long AWAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Longer than a busy machine leaves the driver's thread alone. */
+    /** Longer than a busy machine may leave the driver's thread unscheduled. */
     private static final long DRIVER_TIMEOUT_MS = 5_000;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -121,13 +121,13 @@ class DriverClientTest
         failure(BelayException.Code.TIMEOUT, context().connectTimeoutNs(300_000_000));
     }
 
-    /** A node that is starting needs the processor more than those who wait for it. */
+    /** A starting node needs the CPU more than the clients that wait for it. */
     @Test
     void shouldNotSpinWhileNoNodeResponds()
     {
         requireRest(BelayException.Code.NO_NODE);
 
-        node = new FakeNode(nodeStreams, "alpha", FakeNode.APPEND_STREAM_ID); // It takes requests, and answers none.
+        node = new FakeNode(nodeStreams, "alpha", FakeNode.APPEND_STREAM_ID); // It never responds.
         announce("alpha", FakeNode.APPEND_STREAM_ID);
         requireRest(BelayException.Code.TIMEOUT);
     }
@@ -242,7 +242,7 @@ class DriverClientTest
             Await.until("outcome", () -> client.poll() > 0);
             assertTrue(outcomes.get(0).isUnknown());
 
-            // The node loses the driver too, and its streams may end before the client has noticed for itself.
+            // The node loses the driver too, and its streams may end before the client has detected the loss.
             Await.until("word of the driver", () ->
             {
                 client.poll();

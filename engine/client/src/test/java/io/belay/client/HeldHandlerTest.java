@@ -10,7 +10,7 @@ import java.util.List;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** One append, two words. */
+/** Each append gets an early acknowledgement and an outcome. */
 class HeldHandlerTest
 {
     private static final long BTC = MarketId.of("BTC-USD");
@@ -116,7 +116,7 @@ class HeldHandlerTest
     {
         final Market market = connect();
         final List<String> expected = new ArrayList<>();
-        for (int i = 1; i <= 20; i++) // More than once through the window.
+        for (int i = 1; i <= 20; i++) // More than one window.
         {
             node.durable(rig.append(market, 1), BTC);
             rig.client.poll();

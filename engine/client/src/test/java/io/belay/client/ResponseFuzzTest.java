@@ -24,10 +24,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node that says anything. The client throws nothing, reads nothing outside of a message, and hands over one outcome
- * for each append, durable only when the node has said so of that append.
+ * Sends the client corrupted responses. It must not throw or read outside a message. It must deliver one outcome per append,
+ * which is DURABLE only if the node has reported that for the append.
  * <p>
- * To run for long: {@code -Dtest=ResponseFuzzTest -Dbelay.fuzz.seconds=3600}, see {@link FuzzRun}.
+ * For a long run, use {@code -Dtest=ResponseFuzzTest -Dbelay.fuzz.seconds=3600}; see {@link FuzzRun}.
  */
 class ResponseFuzzTest
 {
@@ -71,7 +71,7 @@ class ResponseFuzzTest
         return told(new UnsafeBuffer(stream), MARGIN, message.length);
     }
 
-    /** What a listener hears of a message, or that it was counted as invalid. */
+    /** Describes the callbacks for a message, or that it was counted as invalid. */
     private static String told(final UnsafeBuffer buffer, final int offset, final int length)
     {
         final List<String> heard = new ArrayList<>();
@@ -141,7 +141,7 @@ class ResponseFuzzTest
         assertTrue(rig.node.responses.offer(buffer, 0, said.length));
     }
 
-    /** Writes down what it hears. */
+    /** Records each callback. */
     private record Hearing(List<String> heard) implements ResponseAdapter.Listener
     {
         @Override

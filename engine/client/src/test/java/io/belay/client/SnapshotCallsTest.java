@@ -237,7 +237,7 @@ class SnapshotCallsTest
         @Override
         public void reset()
         {
-            // Nothing is kept.
+            // There is no state.
         }
     }
 }

@@ -258,7 +258,7 @@ class HybridLogicalClockTest
             case 5 -> wallMs -= random.nextInt(3);
             default ->
             {
-                // It stands still.
+                // The wall clock does not advance.
             }
         }
     }

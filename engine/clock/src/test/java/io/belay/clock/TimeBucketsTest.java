@@ -43,7 +43,7 @@ class TimeBucketsTest
             times.reset();
             final long durationNs = random.nextLong(1L << random.nextInt(1, 36));
             times.record(durationNs);
-            times.record(Long.MAX_VALUE); // Or the longest would be told as it is.
+            times.record(Long.MAX_VALUE); // Otherwise the exact maximum would be reported.
             final long toldNs = times.percentileNs(50);
             assertTrue(toldNs >= durationNs, () -> durationNs + " is told as " + toldNs + ", seed " + seed);
             assertTrue(toldNs <= Math.max(1024, durationNs + durationNs / 8),

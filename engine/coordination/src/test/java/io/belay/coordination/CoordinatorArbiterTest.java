@@ -13,7 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that want the right to go on alone with a market, and three members that give it. */
+/** Nodes request the permit to run a market degraded from three coordinators. */
 class CoordinatorArbiterTest
 {
     private static final long MARKET = 7;
@@ -60,7 +60,7 @@ class CoordinatorArbiterTest
             return arbiter.tryAcquirePermit(MARKET, journalId, chain);
         }
 
-        /** In an epoch with two disks. */
+        /** Releases the permit in an epoch with two replicas. */
         void rests(final long epoch, final long journalId, final long otherJournalId)
         {
             arbiter.releasePermit(MARKET, journalId, Chains.of(journalId, otherJournalId, epoch, epoch));
@@ -75,7 +75,7 @@ class CoordinatorArbiterTest
         return state.permits().get("BTC-USD").nodeId();
     }
 
-    /** Both nodes say so. */
+    /** Both nodes report two replicas. */
     @BeforeEach
     void haveTwoDisks()
     {
@@ -85,7 +85,7 @@ class CoordinatorArbiterTest
         group.carriedOutBy(1, 2, 3);
     }
 
-    /** Its disks are lost, or it is one that the other node does not ask: who else went on alone it does not know. */
+    /** Coordinators that have lost their disks, or that the other node does not use, cannot know whether it has run degraded. */
     @Test
     void shouldGrantNoPermissionAfterCoordinatorsLoseState()
     {
@@ -98,7 +98,7 @@ class CoordinatorArbiterTest
         assertFalse(again.asks(5, 5, BETA));
     }
 
-    /** Its first word of a market may be that it wants to go on alone. */
+    /** A node's first message about a market may be a request for the permit. */
     @Test
     void shouldAcceptPermissionReturnAfterCoordinatorsRestartWithEmptyState()
     {
@@ -139,7 +139,7 @@ class CoordinatorArbiterTest
         assertFalse(alpha.asks(7, 7, ALPHA), "what it knows of its own right is old");
     }
 
-    /** The other one came back, and died before an epoch with two disks was established. */
+    /** The standby returned, and died before an epoch with two replicas was established. */
     @Test
     void shouldGrantPermissionToAlreadyDegradedOwner()
     {
@@ -153,7 +153,7 @@ class CoordinatorArbiterTest
         assertFalse(beta.asks(7, 7, BETA), "nor may the other one, should it know of more");
     }
 
-    /** It was dead when another one took its place, and its journal knows nothing of that. */
+    /** The node was down when it was replaced, so its journal does not record that. */
     @Test
     void shouldRefuseANodeThatWasReplaced()
     {
@@ -170,7 +170,7 @@ class CoordinatorArbiterTest
         assertTrue(gamma.asks(7, 7, GAMMA, ALPHA), "it holds all, and the other one has told the group of the market");
     }
 
-    /** The owner went on with it, and died before it could tell the group. */
+    /** The owner made this node its standby, and died before it could inform the coordinators. */
     @Test
     void shouldGrantPermissionToNodeUnknownToCoordinators()
     {

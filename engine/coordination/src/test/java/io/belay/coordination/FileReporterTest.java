@@ -23,7 +23,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A node that tells a group of three which snapshots it has. */
+/** A node reports its snapshots to three coordinators. */
 class FileReporterTest
 {
     private static final long MARKET = 7;
@@ -127,7 +127,7 @@ class FileReporterTest
         assertFalse(known().contains(" 10 "), "as many are remembered as anybody will look at");
     }
 
-    /** Their disk may be waited for in between, which the group's thread must not do. */
+    /** Listing the snapshots later could block on the disk, which the coordination thread must not do. */
     @Test
     void shouldReportFilesAsOfChangeNotification()
     {
@@ -152,7 +152,7 @@ class FileReporterTest
         return new NodeRemovedDecoder().wrapAndApplyHeader(new UnsafeBuffer(answer), 0, new MessageHeaderDecoder());
     }
 
-    /** For which it is not removed. */
+    /** Tries to remove a node, and returns the markets that prevent it. */
     private String marketsOf(final int nodeId)
     {
         final NodeRemovedDecoder removed = remove(nodeId);
@@ -197,7 +197,7 @@ class FileReporterTest
         assertEquals("market 7 10 HELD; ", known());
     }
 
-    /** That may last, and a node may have thousands of markets. */
+    /** The coordinators may be unreachable for a long time, and a node may have thousands of markets. */
     @Test
     void shouldQueueOneMessagePerKindUnderBackPressure()
     {
@@ -233,7 +233,7 @@ class FileReporterTest
         assertTrue(alone.isRequestPending());
     }
 
-    /** A market has a thousandth part of what a message may hold. */
+    /** Each market takes about a thousandth of the maximum message length. */
     @Test
     void shouldPreserveReportsWhenCoordinatorsRestoreSnapshot()
     {

@@ -12,7 +12,7 @@ import io.belay.sbe.group.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What the leader of three members may answer from its own state, when the others seek another one after 600 ns. */
+/** When the leader of three coordinators may serve reads from its own state, given an election timeout of 600 ns. */
 class LinearizableReadsTest
 {
     private static final long ASKED_NS = -51;

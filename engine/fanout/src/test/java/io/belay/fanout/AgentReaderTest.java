@@ -35,10 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test is the node: it has a journal, and shows it. */
+/** The test acts as the node: it writes a journal, and publishes its live log. */
 class AgentReaderTest
 {
-    /** The second name would fill its row, but for the byte that asks. */
+    /** The second name would fill its row, were it not for the request byte. */
     private static final List<String> MARKETS = List.of("stock", "x".repeat(36));
 
     @TempDir
@@ -93,12 +93,12 @@ class AgentReaderTest
         return txids;
     }
 
-    /** Whether what the node does rings the bell of the reader's thread, which is about to sleep. */
+    /** Returns whether an action of the node signals the reader's thread, which is about to sleep. */
     private boolean wakes(final Runnable action) throws IOException
     {
         final Path table = directory.resolve("belay-wake.table");
         sleeper.reset();
-        sleeper.idle(); // The first time it only says there that it sleeps. Who rings takes that back.
+        sleeper.idle(); // The first call only marks the thread as asleep. A signal clears the mark.
         final byte[] asleep = Files.readAllBytes(table);
         action.run();
         owner.ring();

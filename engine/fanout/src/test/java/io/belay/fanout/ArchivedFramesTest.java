@@ -28,7 +28,7 @@ class ArchivedFramesTest
     private static final String MARKET = "ETH-USD";
     private static final String OTHER = "BTC-USD";
 
-    /** The frame of each txid stands at that index, behind the EpochStart. */
+    /** The index of a frame is its txid. Index 0 is the EpochStart. */
     private final List<DirectBuffer> history = history(new WalEntries(MARKET));
     private final Map<String, List<DirectBuffer>> archived = new HashMap<>();
     private final FakeLog node = new FakeLog();
@@ -113,7 +113,7 @@ class ArchivedFramesTest
         frames = new ArchivedFrames(context.positions(positions), this::openNode);
     }
 
-    /** Often enough for all to come, in small steps. */
+    /** Polls in small steps, often enough to read everything. */
     private void poll()
     {
         for (int i = 0; i < 50; i++)
@@ -337,7 +337,7 @@ class ArchivedFramesTest
         assertRead(12, 20);
     }
 
-    /** An EpochStart bears the txid of the frame that is to come, a position that of the last one. */
+    /** An EpochStart has the txid of the next frame, whereas a read position has that of the previous one. */
     @Test
     void shouldResumeWholeEntryReaderAfterEpochStart()
     {

@@ -112,7 +112,7 @@ class CommittedFramesTest
         log.add(btc.epochStart(2));
         log.add(btc.frame("lives"));
         commit(btc);
-        poll(1); // Which comes as far as the frame that was lost, and not to the entry that ends it.
+        poll(1); // Reads up to the lost frame, but not the entry that supersedes it.
 
         assertEquals(List.of(), read);
         poll(10);
@@ -120,7 +120,7 @@ class CommittedFramesTest
         assertEquals(btc.epoch(), frames.positions().get(BTC).epoch());
     }
 
-    /** Its node rings once for a commit, and not for what is appended just then. */
+    /** The node signals once per commit, and not for a concurrent append. */
     @Test
     void shouldNotLeaveACommittedFrameForTheNextPollWhenAnotherOneIsAppendedMeanwhile()
     {
@@ -132,7 +132,7 @@ class CommittedFramesTest
         assertEquals(List.of("BTC-USD 1"), read);
     }
 
-    /** A journal of years fits into no memory. */
+    /** A large journal would not fit into memory. */
     @Test
     void shouldNotReadAheadOfConsumer()
     {
@@ -149,7 +149,7 @@ class CommittedFramesTest
         }
     }
 
-    /** Nor do a few hundred of the longest frames. */
+    /** A few hundred frames of the maximum length would not fit into memory. */
     @Test
     void shouldBufferFewLargeFrames()
     {
@@ -210,7 +210,7 @@ class CommittedFramesTest
         assertEquals(List.of("BTC-USD 1"), read);
     }
 
-    /** Each node numbers its own journal, and one of them lacks what the reader has. */
+    /** Each node's journal has its own sequences, and one node is behind the reader. */
     @Test
     void shouldFollowTheOwnerToANodeThatIsBehindAndBack()
     {

@@ -67,7 +67,7 @@ class FollowedMarketTest
         take(log.epochStart(ALPHA));
         take(log.frame("a"));
         take(log.frame("b"));
-        assertEquals(List.of("1 a"), deliver()); // The second says that the first is.
+        assertEquals(List.of("1 a"), deliver()); // The second frame shows that the first is committed.
 
         commit(2);
         assertEquals(List.of(), deliver());
@@ -89,7 +89,7 @@ class FollowedMarketTest
         assertEquals(List.of("1 a", "2 b"), deliver());
     }
 
-    /** An attempt that came to nothing, in a higher epoch than those of the snapshot that covers it. */
+    /** A failed attempt has left an epoch that is higher than those of the covering snapshot. */
     @Test
     void shouldSkipFramesCoveredBySnapshot()
     {
@@ -156,7 +156,7 @@ class FollowedMarketTest
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, refusal().code());
     }
 
-    /** Both disks were emptied, and all numbers are the same again: else the first frames would be left out. */
+    /** Both disks were wiped, so epochs, positions and txids repeat. Resuming would skip the first frames of the new log. */
     @Test
     void shouldRefuseToResumeInRecreatedMarket()
     {
@@ -179,7 +179,7 @@ class FollowedMarketTest
             assertThrows(ReaderException.class, () -> again.deliver((frame) -> fail("it was never read"), view, 100));
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, ex.code());
 
-        // Programs of earlier versions have stored no time.
+        // Positions stored by earlier releases have no timestamp.
         again.begin(new ReadPosition(last.epoch(), last.position(), last.txid()));
         again.onEntry(anew.at(1, 0, anew.epoch(), anew.hlc()).frame("b").buffer(), 0, anew.length());
         again.onEntry(anew.frame("c").buffer(), 0, anew.length());
@@ -188,7 +188,7 @@ class FollowedMarketTest
         assertEquals(1, again.deliver((frame) -> assertEquals(2, frame.txid()), view, 100));
     }
 
-    /** Else the frames up to the one that it claims would be left out. */
+    /** Otherwise the frames up to the claimed txid would be skipped. */
     @Test
     void shouldRefuseToResumeWithMismatchedTxid()
     {
@@ -203,7 +203,7 @@ class FollowedMarketTest
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, refusal().code());
     }
 
-    /** Both disks were emptied, and the market begins anew: what comes up to the place that was read is other frames. */
+    /** Both disks were wiped, so the market will have different frames up to the reader's position. */
     @Test
     void shouldFailWhenOwnerLogIsShorterThanReaderPosition()
     {
@@ -213,14 +213,14 @@ class FollowedMarketTest
 
         commit(2);
         pulse += 29;
-        commit(2); // Its own disk may be slow, while another node goes on with what came to that one.
+        commit(2); // The owner's disk may just be slow, while another node has taken over.
 
         pulse++;
         final ReaderException ex = assertThrows(ReaderException.class, () -> commit(2));
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, ex.code());
     }
 
-    /** What it says to be committed is of its own term, and what was read is of a later one. */
+    /** The former owner's commit position is from its own term, and the reader's position is from a later one. */
     @Test
     void shouldWaitAtFormerOwnerUnawareOfSuccessor()
     {
@@ -235,7 +235,7 @@ class FollowedMarketTest
         commit(2);
         assertEquals(List.of(), deliver());
 
-        take(log.epochStart(2)); // It is brought up, and the mark is still of its own term.
+        take(log.epochStart(2)); // The node catches up, but its commit position is still the old one.
         commit(2);
         take(log.frame("read"));
         take(log.frame("next"));
@@ -243,7 +243,7 @@ class FollowedMarketTest
         assertEquals(List.of("3 next"), deliver());
     }
 
-    /** Its standby has acknowledged them, and went on alone: there they were read. */
+    /** The standby has acknowledged the frames and taken over, and the reader has read them there. */
     @Test
     void shouldWaitAtFormerOwnerUnawareThatReadFramesAreCommitted()
     {
@@ -272,7 +272,7 @@ class FollowedMarketTest
         assertEquals(ReaderException.Code.RETIRED, refusal().code());
     }
 
-    /** As behind a snapshot: nobody knows the position. */
+    /** As after loading a snapshot, only the txid is known, not the position. */
     @Test
     void shouldRefuseToSkipDeletedFramesWhenResumingFromTxid()
     {
@@ -291,7 +291,7 @@ class FollowedMarketTest
         assertEquals(List.of("3 c"), deliver());
     }
 
-    /** Else the frames up to the one that it claims would be left out. */
+    /** Otherwise the frames up to the claimed txid would be skipped. */
     @Test
     void shouldRejectTxidBeyondItsPosition()
     {
@@ -306,7 +306,7 @@ class FollowedMarketTest
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, refusal().code());
     }
 
-    /** It was refused, and so it comes again. */
+    /** A frame that the handler refuses is delivered again. */
     @Test
     void shouldDeliverFirstRetainedFrameAfterBackPressure()
     {
@@ -319,7 +319,9 @@ class FollowedMarketTest
         assertEquals(List.of("2 b"), deliver());
     }
 
-    /** Nobody appended until retention had deleted its last frame: nothing was missed, also when a new term has begun since. */
+    /**
+     * The market was idle until retention deleted its last frame. The reader has missed nothing, even if a new term has begun.
+     */
     @Test
     void shouldResumeAfterDeletedFrameWhenNoneWasMissed()
     {
@@ -340,7 +342,7 @@ class FollowedMarketTest
         assertEquals(List.of("2 later"), deliver());
     }
 
-    /** A standby knows no committed position, and a quiet market brings no later frame: they would pile up in memory. */
+    /** A standby knows no commit position, and an idle market has no later frame, so the ceilings would accumulate in memory. */
     @Test
     void shouldDropBufferedCeilingWhenNextOneOfSameEpochArrives()
     {
@@ -360,7 +362,7 @@ class FollowedMarketTest
         assertEquals(3, whole.position().position());
     }
 
-    /** An operator has accepted their loss, and no frame was among them. */
+    /** An operator has accepted the loss of entries that include no frame. */
     @Test
     void shouldContinueWhenDroppedCeilingsAreSuperseded()
     {

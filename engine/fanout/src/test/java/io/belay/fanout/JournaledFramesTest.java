@@ -63,7 +63,7 @@ class JournaledFramesTest
         return wanted;
     }
 
-    /** So often that what was refused comes again. */
+    /** Polls several times, so that refused frames are delivered again. */
     private Map<String, ReadPosition> run(final JournaledFrames reader)
     {
         for (int i = 0; i < 3; i++)
@@ -126,7 +126,7 @@ class JournaledFramesTest
         assertEquals(5, journal.appendedSequence());
     }
 
-    /** Two clusters may have a market of the same name, and count its epochs alike. */
+    /** Two clusters may have a market with the same name and the same epochs. */
     @Test
     void shouldRefuseToResumeInAnotherCluster()
     {
@@ -144,7 +144,7 @@ class JournaledFramesTest
         refuses(reader(other, handled));
     }
 
-    /** Somebody has deleted the file that names the markets, and reads on with what is live. */
+    /** The file that lists the markets was deleted, and the reader continues with live frames. */
     @Test
     void shouldRefuseToLeaveGapInJournal()
     {
@@ -179,7 +179,7 @@ class JournaledFramesTest
         assertEquals(List.of(2L), read); // Two more frames were there already.
     }
 
-    /** Its handler is behind its journal. */
+    /** The handler lags behind the reader's journal. */
     @Test
     void shouldResumeFromJournalEndAndFromHandlerPosition()
     {
@@ -209,7 +209,7 @@ class JournaledFramesTest
         assertEquals(List.of(1L, 2L, 3L, 1L), read);
     }
 
-    /** As behind a snapshot. */
+    /** As after loading a snapshot. */
     @Test
     void shouldStartJournalAfterMidLogPosition()
     {
@@ -219,7 +219,7 @@ class JournaledFramesTest
         assertEquals(entriesOfNode().subList(4, 5), entries(journal));
     }
 
-    /** A node that was filled from a snapshot has no frames at first. */
+    /** A node that was resynchronised from a snapshot has no frames at first. */
     @Test
     void shouldResumeAfterReadingOnlyControlEntries()
     {

@@ -40,7 +40,7 @@ class LocalLogTest
     private Path directory;
     private ChronicleJournal journal;
     private LiveLogWriter writer;
-    /** Their files stay mapped as long as they are known. */
+    /** Keeps the writers reachable, so that their files stay mapped. */
     private final List<LiveLogWriter> writers = new ArrayList<>();
     private LocalLog log;
     private final WalEntries entries = new WalEntries(MARKETS.get(0));
@@ -57,7 +57,7 @@ class LocalLogTest
         final LiveLog live = new LocalNodes(directory, null, MARKETS, null).choose();
         log = new LocalLog(live);
         live.signalPresence();
-        writer.heartbeat(); // Which sees that somebody reads.
+        writer.heartbeat(); // The writer now sees that it has a reader.
         log.include(entries.marketId(), 1);
     }
 
@@ -81,7 +81,7 @@ class LocalLogTest
     {
         while (log.poll((sequence, buffer, offset, length) -> sequences.add(sequence), 3) > 0)
         {
-            // All that there is.
+            // Read to the end.
         }
     }
 
@@ -161,7 +161,7 @@ class LocalLogTest
         append(entries.frame("torn by a power cut"));
         journal.sync();
         log.close();
-        show(78); // Its ring is empty.
+        show(78); // The new ring buffer is empty.
         log = new LocalLog(new LocalNodes(directory, null, MARKETS, null).choose());
         log.include(entries.marketId(), 1);
         final Path file = journal.cycles().get(0).path();
@@ -257,7 +257,7 @@ class LocalLogTest
         assertEquals(most, entries.length());
         readAll();
 
-        assertEquals(upTo(2), sequences); // It is in no file yet.
+        assertEquals(upTo(2), sequences); // The entry is not in a file yet.
     }
 
     @Test

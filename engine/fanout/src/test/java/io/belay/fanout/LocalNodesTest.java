@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a reader that shows its own journal is taken for a node. */
+/** When a drop copy that publishes its own journal may be chosen as a node. */
 class LocalNodesTest
 {
     private static final List<String> MARKETS = List.of("BTC-USD");
@@ -74,7 +74,7 @@ class LocalNodesTest
         refuses("copy", "copy");
     }
 
-    /** Two that keep journals would wait for each other, once their node is away. */
+    /** Otherwise two drop copies would wait for each other while their node is down. */
     @Test
     void shouldLetJournalingReaderSelectDropCopyByName()
     {
@@ -87,7 +87,7 @@ class LocalNodesTest
     {
         assertEquals("copy", chosen(null, null));
 
-        showNode(); // It is dead, and will come back.
+        showNode(); // The node is down, but will return.
         refuses(null, null);
         assertEquals("copy", chosen("copy", null));
 

@@ -31,7 +31,7 @@ class ReadPositionTest
         assertEquals(position, ReadPosition.parse(" " + position + "\r\n"));
     }
 
-    /** As programs of earlier versions keep it. */
+    /** Programs of earlier releases store this form. */
     @Test
     void shouldParsePositionWithoutTimestamp()
     {
@@ -39,7 +39,7 @@ class ReadPositionTest
         assertEquals(new ReadPosition(1, 2, 3), ReadPosition.parse("ReadPosition[epoch=1, position=2, txid=3]"));
     }
 
-    /** So a program sees that a reader has come to where another one was. */
+    /** A program can thus compare a reader's position with one that has no timestamp. */
     @Test
     void shouldEqualPositionWithSameEpochPositionAndTxid()
     {

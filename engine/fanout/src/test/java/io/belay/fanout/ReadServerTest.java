@@ -19,7 +19,7 @@ import io.belay.transport.SourceListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A server and its readers in one thread, with streams in memory and a clock that the test moves. */
+/** A server and its readers on one thread, with in-memory streams and a clock that the test advances. */
 class ReadServerTest
 {
     private static final String BTC = "BTC-USD";
@@ -119,7 +119,7 @@ class ReadServerTest
         assertEquals(ReaderException.Code.RETIRED, told.code());
         assertEquals("deleted", told.getMessage());
 
-        refusal = null; // It was mended, and the reader tries once more.
+        refusal = null; // The corruption is repaired, and the reader retries.
         append("a");
         run(reader, 500);
         assertEquals(List.of("1 a"), read);
@@ -147,13 +147,13 @@ class ReadServerTest
         assertEquals("alpha", reader.nodeName());
 
         append("d");
-        run(reader, 3_000); // In which beats go to and fro.
+        run(reader, 3_000); // Only heartbeats are exchanged.
         assertEquals(List.of("1 a", "2 b", "3 not committed", "4 d"), read);
         assertEquals(0, reader.reconnectCount());
         assertEquals(List.of(), errors);
     }
 
-    /** The reader has asked, and hears nothing yet. */
+    /** The reader has sent its request, but has no response yet. */
     @Test
     void shouldSendFramesCommittedDuringSessionSetup()
     {
@@ -170,7 +170,7 @@ class ReadServerTest
         assertEquals(0, reader.reconnectCount());
     }
 
-    /** A reader asks until it hears the answer. */
+    /** A reader repeats its request until it gets a response. */
     @Test
     void shouldOpenOneSessionForDuplicateRequest()
     {
@@ -188,7 +188,7 @@ class ReadServerTest
         assertEquals(List.of("1 a"), read);
     }
 
-    /** Nothing is left out in silence, be it followed by another frame or not. */
+    /** A lost frame is never skipped silently, whether or not another frame follows it. */
     @Test
     void shouldRequestLostFramesAgain()
     {
@@ -264,7 +264,7 @@ class ReadServerTest
         assertEquals(List.of("1 a", "2 b", "3 c"), read);
     }
 
-    /** The server has forgotten it by then, and what it had sent is old. */
+    /** By then the server has expired the session, and its queued messages are stale. */
     @Test
     void shouldResumeReaderPausedForAMinute()
     {
@@ -295,7 +295,7 @@ class ReadServerTest
         assertEquals(List.of("3 c"), read);
     }
 
-    /** A node's marks of position and txid are of two threads: where a live reader begins, the txid may be an older one. */
+    /** Different threads publish a node's position and txid, so a live reader may start with an older txid. */
     @Test
     void shouldResumeAfterPositionWhoseTxidIsNotKnownYet()
     {
@@ -305,7 +305,7 @@ class ReadServerTest
         assertEquals(List.of("3 c"), read);
     }
 
-    /** A message that the network has lost for good ends the stream; the next one goes on from the reader's own place. */
+    /** An unrecoverable loss ends the stream. The next session resumes from the reader's position. */
     @Test
     void shouldReconnectWhenServerTimesOutOrRestarts()
     {
@@ -322,7 +322,7 @@ class ReadServerTest
         assertEquals(1, reader.reconnectCount());
     }
 
-    /** The first one's machine is dead; later the second one's node is gone, and the first has come back. */
+    /** The first server's machine is down. Later it returns, and the second server loses its node. */
     @Test
     void shouldTryNextServerWhenOneIsUnresponsiveOrHasNoNode()
     {
@@ -373,7 +373,7 @@ class ReadServerTest
         assertEquals(ReaderException.Code.NO_NODE, assertThrows(ReaderException.class, () -> run(reader, 1_000)).code());
     }
 
-    /** Both disks were emptied there, and all numbers are the same again. */
+    /** Both disks were wiped, so epochs, positions and txids repeat. */
     @Test
     void shouldRejectPositionInDiscardedHistory()
     {
@@ -392,7 +392,7 @@ class ReadServerTest
             assertThrows(ReaderException.class, () -> run(stranger, 100)).code());
     }
 
-    /** Else it would look there as if it had died, and fall behind for ever. */
+    /** Otherwise the reader would appear dead at that server, with an ever-growing lag. */
     @Test
     void shouldTrackPositionOfReaderUsingAnotherServer()
     {
@@ -426,7 +426,7 @@ class ReadServerTest
         assertEquals(0, server.sessionCount());
     }
 
-    /** Its stream fills up: what does not fit waits in the log, and the other reader goes on. */
+    /** The slow reader's stream fills up. Its remaining frames stay in the log, and the other reader continues. */
     @Test
     void shouldNotBlockOthersForSlowReader()
     {
@@ -457,7 +457,7 @@ class ReadServerTest
         assertEquals(count, read.stream().distinct().count());
     }
 
-    /** It is not silence when the handler takes long. */
+    /** Time spent in the handler does not count towards the timeout. */
     @Test
     void shouldKeepSessionOfSlowReader()
     {

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A frame that a reader hands over leaves no garbage, nor does what it says of itself. */
+/** A reader allocates nothing to deliver frames or to publish its status. */
 class ReaderAllocationTest
 {
     private static final String BTC = "BTC-USD";
@@ -26,7 +26,7 @@ class ReaderAllocationTest
     private final CommittedFrames frames = new CommittedFrames();
     private long sum;
 
-    /** One frame, again and again, with the numbers that it has next. */
+    /** Repeats one frame endlessly, with increasing positions and txids. */
     private static final class EndlessLog implements FollowedLog
     {
         private static final int POSITION_OFFSET = 24;
@@ -91,7 +91,7 @@ class ReaderAllocationTest
         @Override
         public void close()
         {
-            // It has nothing open.
+            // There is nothing to release.
         }
     }
 
@@ -113,7 +113,7 @@ class ReaderAllocationTest
         long least = Long.MAX_VALUE;
         try (ReaderStatusWriter row = ReaderStatusWriter.create(directory, "risk", 1, frames.marketCount()))
         {
-            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile, and make room.
+            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first rounds compile code and grow buffers.
             {
                 final long before = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 0; i < FRAMES; i++)

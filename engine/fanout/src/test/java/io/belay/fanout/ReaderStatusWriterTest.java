@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What readers write of themselves, and what others see. */
+/** The status that readers publish, as other processes see it. */
 class ReaderStatusWriterTest
 {
     private static final int NODE = 7;
@@ -133,7 +133,7 @@ class ReaderStatusWriterTest
         assertFalse(seen("risk").isAlive());
     }
 
-    /** It was given an older place to go on from, and needs the files behind that. */
+    /** The reader was restarted at an older position, and needs the files from there on. */
     @Test
     void shouldAcceptPositionMovingBackwards() throws IOException
     {
@@ -170,7 +170,7 @@ class ReaderStatusWriterTest
         assertEquals("../../etc/x", seen("../../etc/x").name());
     }
 
-    /** Names come from other machines, too. */
+    /** Remote readers can add names too. */
     @Test
     void shouldEvictLongestStoppedReadersAtLimit() throws IOException
     {

@@ -21,7 +21,7 @@ class ResumeFileTest
     @TempDir
     private Path directory;
 
-    /** The system lets go of a lock when its process closes any other descriptor of the file. */
+    /** The kernel releases a lock when its process closes any descriptor of the file. */
     private boolean isLocked(final Path path) throws IOException
     {
         final String file = ":" + Files.getAttribute(path, "unix:ino") + " ";
@@ -43,7 +43,7 @@ class ResumeFileTest
         }
     }
 
-    /** Editors leave a blank, an empty line, a carriage return or a mark of their own. */
+    /** Editors may add spaces, empty lines, carriage returns or a byte order mark. */
     @ParameterizedTest
     @ValueSource(strings = {
         "belay read 1\n65537 264 256 BTC-USD\n", "belay read 1 \n65537 264 256 BTC-USD \n",

@@ -63,7 +63,7 @@ class NodeConfigTest
             refusal(new ConfigText().with("belay.node.beta.endpoint", "localhost:9001")));
     }
 
-    /** Whoever may append would reach what nodes say to each other. */
+    /** Otherwise any client that may append could reach the replication streams. */
     @Test
     void shouldRejectInvalidOrDuplicateClientEndpoint()
     {
@@ -189,7 +189,7 @@ class NodeConfigTest
         assertTrue(settings.warnings().get(0).contains("has no effect"), settings.warnings()::toString);
     }
 
-    /** Such a file started a node before, too. */
+    /** Earlier releases accept such a file, so it must not be an error. */
     @Test
     void shouldWarnThatStandbyLossPolicyHasNoEffectAtW1()
     {
@@ -231,7 +231,7 @@ class NodeConfigTest
             refusal(text.with("belay.coordination.members", "c1@a:1").with("belay.market.failover.after", "0s")));
     }
 
-    /** Both would run, and the coordinator would hear nobody, which shows when the next one is lost. */
+    /** Both would start, but the coordinator would receive nothing. That would go unnoticed until another coordinator failed. */
     @Test
     void shouldRefuseAPortThatACoordinatorUses()
     {
@@ -280,7 +280,7 @@ class NodeConfigTest
             "to disable automatic failover", refusal(new ConfigText().with("belay.market.failover.after", "200ms")));
     }
 
-    /** What is listed holds every default too, and they must go together. */
+    /** The listing includes every default, and the defaults must be consistent with each other. */
     @ParameterizedTest
     @ValueSource(strings = {
         "",
@@ -372,7 +372,7 @@ class NodeConfigTest
     @Test
     void shouldAcceptEveryAllowedFrameLength()
     {
-        // Whatever passes here must open a journal and fit the streams, or the refusal comes with a stack trace.
+        // Every accepted value must fit the journal and the streams. Otherwise the node would fail with a stack trace.
         for (final String length : new String[]{"1", "64k", "1m"})
         {
             final NodeConfig config = new ConfigText()

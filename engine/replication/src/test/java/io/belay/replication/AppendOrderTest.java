@@ -8,7 +8,7 @@ import io.belay.sbe.client.AppendEncoder;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client sends again what was refused. Nothing that it had sent behind that may be taken before. */
+/** A client retries a refused append. No later append of that client may be accepted before it. */
 class AppendOrderTest
 {
     private final TestCluster cluster = TestCluster.live();
@@ -43,7 +43,9 @@ class AppendOrderTest
         assertEquals(List.of("1:a", "2:b"), TestCluster.frames(cluster.alphaJournal));
     }
 
-    /** It waited in the stream to a node that was not the owner meanwhile, and its client has gone on without it. */
+    /**
+     * The append was delayed in the stream to a node that was temporarily not the owner, and the client has continued without it.
+     */
     @Test
     void shouldRefuseAppendThatArrivesAfterLaterOne()
     {

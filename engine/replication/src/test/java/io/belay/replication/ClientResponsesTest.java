@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a client hears when its own stream has no room for a while. */
+/** The responses that a client receives after its stream was back pressured. */
 class ClientResponsesTest
 {
     private final TestCluster cluster = TestCluster.live();

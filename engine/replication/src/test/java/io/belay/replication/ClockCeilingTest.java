@@ -6,7 +6,7 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-/** A clock that is set ahead stamps nothing before a higher ceiling is on both disks. */
+/** After the clock jumps ahead, no entry gets the new time until a higher ceiling is durable. */
 class ClockCeilingTest
 {
     private static final long HOUR_MS = 3_600_000;
@@ -24,7 +24,7 @@ class ClockCeilingTest
         {
             cluster.nowNs += TestCluster.HEARTBEAT_NS / 4;
             cluster.step();
-            cluster.lastBetaAcks().dropAllButHeartbeats(); // It lives, and what it stores is not heard of.
+            cluster.lastBetaAcks().dropAllButHeartbeats(); // The standby is alive, but its acks are lost.
         }
 
         assertEquals(List.of("1 DURABLE", "2 REFUSED CLOCK_CEILING"), cluster.outcomes);

@@ -14,7 +14,7 @@ import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** Whoever reads a market sees what is committed, at the owner and at the standby, and nothing else. */
+/** Readers see exactly the committed frames, both at the owner and at the standby. */
 class CommittedReadsTest
 {
     private static final String MARKET = "BTC-USD";
@@ -77,7 +77,7 @@ class CommittedReadsTest
         assertTrue(why.contains("retire") || why.contains("retention"), why);
     }
 
-    /** An operator accepts that alpha gives up what it had gone on with alone, and what was read there. */
+    /** An operator accepts the loss of frames that alpha has committed while degraded, and that a reader has read. */
     @Test
     void shouldReportDivergedLogWhenReadEntriesAreReplaced()
     {

@@ -12,7 +12,7 @@ import io.belay.wire.Epoch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** An owner whose standby has heard of another one. */
+/** An owner whose standby has seen a newer owner. */
 class DeposedOwnerTest
 {
     @Test
@@ -57,7 +57,7 @@ class DeposedOwnerTest
         assertEquals(List.of(2L, 1L), List.of(cluster.view.unknownCount(), cluster.owner.refusedCount()));
     }
 
-    /** As if beta had been made the owner while alpha did not hear it. */
+    /** Imitates a promotion of beta that alpha does not know about. */
     private static void promoteBeta(final TestCluster cluster)
     {
         final MarketHistory history = cluster.betaJournal.markets().get(cluster.market.marketId());

@@ -12,7 +12,7 @@ import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An operator has accepted loss, and the old owner, which had gone on alone, comes back. */
+/** An operator has accepted data loss, and then the old owner, which had run degraded, returns. */
 class DivergedLogsTest
 {
     private static final String BTC = "BTC-USD";

@@ -7,7 +7,7 @@ import java.util.List;
 import io.belay.journal.MemoryJournal;
 import org.junit.jupiter.api.Test;
 
-/** The early word: both journals have an append, and neither has synced it yet. */
+/** Early acknowledgements: both journals have received an append, and neither has fsynced it yet. */
 class EarlyAckTest
 {
     private final TestCluster cluster = TestCluster.live();
@@ -137,7 +137,7 @@ class EarlyAckTest
         work(journals);
     }
 
-    /** A duty cycle of each, and then one of the owner. */
+    /** Runs one duty cycle of each journal agent, and then one of the owner. */
     private void work(final JournalAgent... journals)
     {
         List.of(journals).forEach(JournalAgent::doWork);

@@ -17,7 +17,7 @@ import io.belay.wire.Epoch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** No epoch is made twice: which number an owner proposes next. */
+/** How an owner chooses the next epoch, so that no epoch is used twice. */
 class EpochAllocatorTest
 {
     @Test
@@ -67,7 +67,7 @@ class EpochAllocatorTest
         assertEquals("3.1", Epoch.toString(numbers.current()));
     }
 
-    /** A disk that was lost twice, or an old copy of one, begins from the same numbers again. */
+    /** A node that loses its disk twice, or is restored from an old copy, starts from the same epoch again. */
     @Test
     void shouldNotReuseEpochsLostFromDiskBeforeRestart()
     {

@@ -17,7 +17,7 @@ import io.belay.sbe.client.Command;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ceiling of a market that a client has open is raised before it runs out, and that of no other. */
+/** A market's clock ceiling is raised before it expires only while a client has the market open. */
 class IdleMarketTest
 {
     private static final String BTC = "BTC-USD";
@@ -31,7 +31,7 @@ class IdleMarketTest
     private TestNode alpha;
     private TestNode beta;
 
-    /** The first market is open, and the ceilings of the start have run out. */
+    /** Opens the first market, and runs until the initial ceilings have expired. */
     private void start(final String... markets)
     {
         nodes = new TestNodes(2, markets);
@@ -64,7 +64,7 @@ class IdleMarketTest
         nodes.pass(MINUTE_NS);
 
         final long sequence = alpha.client.append(BTC, "b");
-        alpha.step(); // The standby has no turn, so nothing is committed before.
+        alpha.step(); // The standby does not run, so nothing is committed meanwhile.
 
         assertEquals(List.of("1:a", "2:b"), alpha.frames(BTC));
         nodes.runUntil(() -> alpha.client.outcomes.containsKey(sequence));
@@ -86,7 +86,7 @@ class IdleMarketTest
     void shouldWriteNothingForAMarketThatNoClientHasOpen()
     {
         start(BTC, ETH);
-        beta.client.openMarket(ETH); // Which is told to go to the owner.
+        beta.client.openMarket(ETH); // This client is redirected to the owner.
         final long position = alpha.history(ETH).lastPosition();
 
         assertEquals(30, writtenIn(MINUTE_NS, alpha));

@@ -53,7 +53,7 @@ class LateAckTest
             cluster.step();
         }
 
-        runOwnerAlone(cluster); // It has matched the standby and sent what lacks; the standby has not heard it yet.
+        runOwnerAlone(cluster); // The owner has sent the Match and the missing entries, but the standby has not polled them yet.
         late.forEach(cluster.lastBetaAcks()::inject);
         runOwnerAlone(cluster);
 
@@ -171,7 +171,7 @@ class LateAckTest
         assertEquals(1, cluster.view.committedTxid());
     }
 
-    /** A true ack, one field of which is then made false. */
+    /** A copy of a real ack, in which a test changes one field. */
     private static final class Forgery
     {
         private final byte[] bytes;
@@ -206,7 +206,7 @@ class LateAckTest
         }
     }
 
-    /** Appends frames that both journals are sent; the standby's acks of them are held back. */
+    /** Appends frames, and intercepts and returns the standby's acks for them. */
     private static List<byte[]> lateAcks(final TestCluster cluster, final int count)
     {
         cluster.run(5);
@@ -224,7 +224,7 @@ class LateAckTest
         return acks;
     }
 
-    /** Stops right behind the owner's step, before any replica has polled what that wrote. */
+    /** Stops right after the owner's duty cycle, before any replica has polled its messages. */
     private static void runUntil(final TestCluster cluster, final OwnerState state)
     {
         for (int i = 0; i < 10_000; i++)

@@ -16,8 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * What was lost is taken back also when it is long: more epochs than one message states, more entries of others between
- * than can be read before the owner asks again, and with a stop half way.
+ * An owner recovers a long lost tail: with more epochs than fit into one message, with so many entries of other markets in
+ * between that it repeats its request, and with a restart halfway.
  */
 class LostTailEpochsTest
 {
@@ -50,7 +50,7 @@ class LostTailEpochsTest
         assertEquals(10, TestCluster.frames(cluster.alphaJournal).size());
     }
 
-    /** The own journal may have lost the start of an attempt, which the standby's disk kept until that was replaced. */
+    /** The local journal may have lost an EpochStart that only the standby's old disk had. */
     @Test
     void shouldNotReuseEpochAfterStandbyDiskIsReplaced()
     {

@@ -16,8 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * An owner whose own journal came back with less than the standby's: it takes back what it lacks. Only what differs is
- * superseded, and never what was established.
+ * An owner that restarts with a shorter journal than its standby's fetches the missing entries. Only entries that differ are
+ * superseded, and never those of an established epoch.
  */
 class LostTailTest
 {
@@ -257,7 +257,7 @@ class LostTailTest
         assertEquals(List.of(frames), TestCluster.frames(cluster.betaJournal));
     }
 
-    /** What is left of a journal, on this disk or, with another id, on a new one. */
+    /** Copies a journal up to a sequence. The same id stands for the same disk, and another id for a new disk. */
     static MemoryJournal copyOf(final Journal journal, final long journalId, final long lastSequence)
     {
         final MemoryJournal copy = new MemoryJournal(journalId);

@@ -11,7 +11,7 @@ import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** Once all nodes hear each other, one of them owns a market: the one that holds all that was acknowledged. */
+/** Once all nodes are connected, a market has exactly one owner, which has every acknowledged frame. */
 class OneOwnerTest
 {
     private static final String BTC = "BTC-USD";
@@ -20,7 +20,7 @@ class OneOwnerTest
     private TestNode alpha;
     private TestNode beta;
 
-    /** With a market whose owner goes on alone half a second after it has lost its standby. */
+    /** Starts nodes with a market whose owner runs degraded half a second after losing its standby. */
     private void startDegrading(final int count)
     {
         nodes = new TestNodes(count);
@@ -50,7 +50,7 @@ class OneOwnerTest
         nodes.runUntil(() -> OwnerState.LIVE == alpha.view(BTC).state());
     }
 
-    /** The node that was to take it still tries to, with a right that it has no more. */
+    /** The target of the hand-over is still trying to take over, although it no longer may. */
     @Test
     void shouldKeepOwnershipReclaimedAfterInterruptedHandover()
     {
@@ -71,7 +71,7 @@ class OneOwnerTest
         assertEquals(List.of("1:a", "2:b"), beta.frames(BTC));
     }
 
-    /** Nobody feeds it, since two others keep the market now. */
+    /** No node replicates to the old owner, because two other nodes are now the market's replicas. */
     @Test
     void shouldNotLetFormerOwnerOutsideReplicaSetReclaimMarket()
     {
@@ -91,7 +91,7 @@ class OneOwnerTest
         assertEquals("DURABLE W=2", beta.append(BTC, "a"));
     }
 
-    /** The configured standby, which has kept the beginning, knows nothing of the one that took its place. */
+    /** The configured standby has only the start of the log, and does not know about its replacement. */
     @Test
     void shouldRecoverFromMostCompleteStandbyAfterOwnerDiskIsReplaced()
     {
@@ -111,14 +111,14 @@ class OneOwnerTest
     }
 
     /**
-     * It is asked to own the market, of which its new disk holds nothing, and can store nothing of what the other one gives
-     * back. What it has heard of it by then are epochs of the other one.
+     * A node with a new, full disk is asked to own the market. It cannot store the entries that the other node sends, and by then
+     * knows only the other node's epochs.
      */
     @Test
     void shouldResumeOwnershipOnceReplacedDiskHasSpace()
     {
         startDegrading(2);
-        final int count = 200; // More than is given back at once.
+        final int count = 200; // More than one batch of the tail.
         for (int i = 0; i < count; i++)
         {
             assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
@@ -139,7 +139,7 @@ class OneOwnerTest
         assertEquals(count + 1, beta.frames(BTC).size());
     }
 
-    /** Beta was the standby once, and gamma, which has taken its place, does not answer. */
+    /** Beta is a former standby, and its replacement, gamma, does not respond. */
     private void replaceDiskOfAlphaWhileGammaIsSilent()
     {
         startDegrading(3);
@@ -188,7 +188,7 @@ class OneOwnerTest
         assertEquals(List.of("1:a", "2:c"), alpha.frames(BTC));
     }
 
-    /** The former standby holds a frame that was never committed: its place was taken by another one since. */
+    /** The former standby has an uncommitted frame at a position that another entry has since taken. */
     @Test
     void shouldNotRecoverFromFormerStandbyAfterOwnerDiskIsReplaced()
     {
@@ -209,7 +209,10 @@ class OneOwnerTest
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
     }
 
-    /** Alpha was away while beta owned the market with gamma. Then beta's disk is lost, and with it all that alpha would ask. */
+    /**
+     * Alpha was down while beta owned the market with gamma as standby. Then beta, the only replica that alpha knows, loses its
+     * disk.
+     */
     @Test
     void shouldNotRecreateMarketOnEmptyDisksWhileThirdNodeHasIt()
     {

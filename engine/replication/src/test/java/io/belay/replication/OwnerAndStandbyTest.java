@@ -17,10 +17,10 @@ import io.belay.replication.replica.ThrowingSink;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** The whole path in one thread: what is refused, what is repaired, what survives. */
+/** Tests the whole write path on one thread: refusals, repairs and restarts. */
 class OwnerAndStandbyTest
 {
-    // Refusals first.
+    // Refusals.
 
     @Test
     void shouldRefuseAppendsUntilTheEpochIsEstablishedOnBothReplicas()
@@ -144,7 +144,7 @@ class OwnerAndStandbyTest
             @Override
             public void onFrameCommitted(final long txid)
             {
-                // Of the journal's thread.
+                // Called on the journal's thread.
             }
         });
         cluster.betaAcks.block(true);
@@ -195,7 +195,7 @@ class OwnerAndStandbyTest
         assertSameFrames(cluster, "1:a", "2:b");
     }
 
-    // What goes right.
+    // Normal operation.
 
     @Test
     void shouldAcknowledgeAppendFsyncedOnBothReplicas()

@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes that change who keeps a market say to each other what they never would. None of it throws out of a duty cycle,
- * which would end the node that hears it.
+ * Corrupts the messages between owner agents during changes of placement. No duty cycle may throw, because that would stop the
+ * receiving node.
  */
 class PeerFuzzTest
 {
@@ -80,7 +80,7 @@ class PeerFuzzTest
         return wires;
     }
 
-    /** What one node's owner agent says to another's, and what it said lately. */
+    /** The stream from one owner agent to another, and copies of its recent messages. */
     private static final class Wire
     {
         private final Pipe pipe;
@@ -108,7 +108,7 @@ class PeerFuzzTest
             {
                 final byte[] message = damage.of(recent.get(random.nextInt(recent.size())));
                 pipe.offer(new UnsafeBuffer(message), 0, message.length);
-                tap.takeAll(); // A copy of a damaged one would be damaged twice.
+                tap.takeAll(); // Do not keep a copy, which would be corrupted a second time.
             }
         }
     }

@@ -11,7 +11,7 @@ import io.belay.journal.MemoryJournal;
 import io.belay.replication.log.OwnerState;
 import org.junit.jupiter.api.Test;
 
-/** What must not keep a market from going on, nor stay unsaid. */
+/** Problems that a market must recover from and report. */
 class RepairTest
 {
     @Test

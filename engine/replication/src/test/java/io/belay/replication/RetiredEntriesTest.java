@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A node lacks control entries that retention has deleted at the other one, but no frame: it is filled by itself, though no
- * application has stored a snapshot.
+ * A node lacks only control entries that retention has deleted at the other node. It is resynchronised automatically, even
+ * without an application snapshot.
  */
 class RetiredEntriesTest
 {
@@ -72,7 +72,7 @@ class RetiredEntriesTest
         assertGoesOn("1:next");
     }
 
-    /** To find out what is retired takes longer than to ask for it. */
+    /** Finding out what was deleted takes longer than the interval between requests. */
     @Test
     void shouldResyncWipedStandbyWhenOtherMarketsDominateOwnerJournal()
     {
@@ -122,7 +122,7 @@ class RetiredEntriesTest
         assertGoesOn("1:first", "2:next");
     }
 
-    /** The owner went on alone meanwhile, and all that it wrote is retired. The frames that the standby has kept live on. */
+    /** Retention has deleted everything that the owner wrote while degraded. The standby's frames stay live. */
     @Test
     void shouldCatchUpStandbyThatHasAllFrames()
     {
@@ -138,7 +138,7 @@ class RetiredEntriesTest
     void shouldCatchUpStandbyThatHasAllDeletedEntries()
     {
         goOnAlone();
-        alpha.journal.retireBefore(beta.history(BTC).lastPosition() + 1); // Each entry has its position for its sequence.
+        alpha.journal.retireBefore(beta.history(BTC).lastPosition() + 1); // Sequences equal positions here.
         beta.start();
         nodes.runUntil(() -> 2 == alpha.view(BTC).w());
 
@@ -157,7 +157,7 @@ class RetiredEntriesTest
         nodes.runUntil(() -> 1 == alpha.view(BTC).w() && OwnerState.LIVE == alpha.view(BTC).state());
     }
 
-    /** Its only frame was never committed, and the market went on without it. */
+    /** The node's only frame was never committed, and the market continued without it. */
     @Test
     void shouldResyncNodeWhoseFramesAreAllSuperseded()
     {
@@ -175,7 +175,7 @@ class RetiredEntriesTest
         assertEquals(List.of("1:next"), alpha.frames(BTC), nodes::toString);
     }
 
-    /** An application needs them, or its own snapshot. */
+    /** An application needs either the frames or its own snapshot. */
     @Test
     void shouldNotResyncWhenFrameIsMissing()
     {

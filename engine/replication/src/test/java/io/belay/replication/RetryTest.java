@@ -7,7 +7,7 @@ import java.util.List;
 import io.belay.journal.ClientWindows;
 import org.junit.jupiter.api.Test;
 
-/** An append that is sent again is answered for its first attempt, and never made twice. */
+/** A retried append gets the outcome of its first attempt, and is never stored twice. */
 class RetryTest
 {
     private static final long CLIENT = 4711;
@@ -84,7 +84,7 @@ class RetryTest
         assertSameFrames("1:a");
     }
 
-    /** A trading process has ended, and its last append is heard after the same append of its next life. */
+    /** A client restarts, and the old process's last append arrives after the same append from the new process. */
     @Test
     void shouldRespondToLaterIncarnationWhenAppendOfEarlierOneArrivesAfterIt()
     {

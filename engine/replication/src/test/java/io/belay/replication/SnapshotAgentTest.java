@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients store snapshots of one market at the same time, and give some of them up. */
+/** Clients upload snapshots of one market concurrently, and abandon some of the uploads. */
 class SnapshotAgentTest
 {
     private static final long MARKET = 77;
@@ -57,7 +57,7 @@ class SnapshotAgentTest
     @Test
     void shouldRetainFromNewestSnapshotWhenOlderOneCompletesLater()
     {
-        begin(1, 5); // The first client is asked for its bytes, and takes its time.
+        begin(1, 5); // The first client is slow to send its bytes.
 
         for (int i = 0; i < ROUND_COUNT; i++)
         {
@@ -77,7 +77,7 @@ class SnapshotAgentTest
         assertEquals(List.of(), errors);
     }
 
-    /** An earlier version has stored it, for it knows no head that stands for itself; nothing would ever come after it. */
+    /** An earlier release has stored a head without content as a snapshot. No newer snapshot would ever follow it. */
     @Test
     void shouldRetainNoEntriesForHeaderOnlySnapshot(@TempDir final Path directory)
     {
@@ -110,9 +110,9 @@ class SnapshotAgentTest
     {
         begin(1, 5);
         put(1, 5);
-        agent.doWork(); // Stored; the market cannot be told.
+        agent.doWork(); // The snapshot is stored, but the market cannot be notified.
         agent.doWork();
-        put(1, 5, 2); // The client has waited for long enough, and tries again.
+        put(1, 5, 2); // The client times out and retries.
         agent.doWork();
         agent.uploadQueues().onSessionClosed(1);
         agent.doWork();
@@ -131,7 +131,7 @@ class SnapshotAgentTest
         }
     }
 
-    /** The owner's agent does at once what it is asked for. */
+    /** Runs the agent, and immediately completes its tasks for the owner agent. */
     private void work()
     {
         agent.doWork();

@@ -16,7 +16,7 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What an owner believes of a standby that dies, is started again, or speaks of the past. */
+/** How an owner handles a standby that dies, restarts or sends stale messages. */
 class StandbyLossTest
 {
     @Test
@@ -28,7 +28,7 @@ class StandbyLossTest
         cluster.nowNs += TestCluster.HEARTBEAT_NS;
         cluster.owner.doWork();
         cluster.beta.doWork();
-        cluster.lastBetaAcks().dropAllButHeartbeats(); // What the new process says of the session is lost.
+        cluster.lastBetaAcks().dropAllButHeartbeats(); // The new process's response about the session is lost.
         assertTrue(cluster.lastBetaAcks().waiting() > 0, "no heartbeat was answered");
         cluster.owner.doWork();
 
@@ -107,7 +107,7 @@ class StandbyLossTest
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
         cluster.startBeta();
         openStandby(cluster);
-        cluster.lastBetaAcks().inject(late); // The standby had nothing then.
+        cluster.lastBetaAcks().inject(late); // At that time the standby's journal was empty.
         cluster.owner.doWork();
 
         assertEquals(0, cluster.betaWal.waiting(MatchDecoder.TEMPLATE_ID), "matched at what it once held");
@@ -130,7 +130,7 @@ class StandbyLossTest
         cluster.wal.block(true);
         cluster.run(5); // What the standby lacks cannot be sent …
         cluster.killBeta();
-        cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS); // … until the standby is given up.
+        cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS); // … until the standby times out.
         final Pipe.Receiver receiver = cluster.wal.listen(null);
         cluster.wal.block(false);
         cluster.run(10);
@@ -140,7 +140,7 @@ class StandbyLossTest
         assertEquals(0, receiver.waiting(Entry.WAL_FRAME));
     }
 
-    /** The standby's answer to the first MarketOpen, which its owner hears. */
+    /** Returns a copy of the standby's response to the first MarketOpen. The owner still receives it. */
     private static byte[] firstStatement(final TestCluster cluster)
     {
         openStandby(cluster);
@@ -160,7 +160,7 @@ class StandbyLossTest
             new ReplicaStateDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()).reason();
     }
 
-    /** Up to the moment at which the standby has been sent a MarketOpen and has not polled it. */
+    /** Runs until a MarketOpen is queued for the standby. */
     private static void openStandby(final TestCluster cluster)
     {
         for (int i = 0; i < 100; i++)
@@ -180,7 +180,7 @@ class StandbyLossTest
         throw new AssertionError("the standby is not opened: " + cluster.view.problem());
     }
 
-    /** Another node may have gone on, and then a reader that comes from there would be told that its history has ended. */
+    /** Another node may have taken over. A reader coming from that node would then be told that its log has diverged. */
     @Test
     void shouldNotPublishCommitPositionWhileTermStarts()
     {

@@ -8,7 +8,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.MatchDecoder;
 import org.junit.jupiter.api.Test;
 
-/** How a standby comes to count again while its market goes on without it. */
+/** How a standby rejoins while its market runs degraded. */
 class StandbyRejoinTest
 {
     private static final long DEGRADE_NS = 200_000_000L;
@@ -24,7 +24,7 @@ class StandbyRejoinTest
         assertEquals(1, cluster.view.w());
     }
 
-    /** Each round every thread gets one turn, and the client appends; answers how many rounds it took. */
+    /** Runs until W is 2, and returns the number of rounds. In each round the client appends, and every agent runs once. */
     private int runUntilItCounts(final long roundNs)
     {
         int rounds = 0;
@@ -61,7 +61,7 @@ class StandbyRejoinTest
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
     }
 
-    /** The last message before a silence, which no other one follows. */
+    /** No later message reveals the loss. */
     @Test
     void shouldRejoinQuorumWhenMatchIsLost()
     {
@@ -87,7 +87,7 @@ class StandbyRejoinTest
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
     }
 
-    /** Appends are held for the last entries, at first for 100 ms. */
+    /** Appends are paused while the last entries are sent, initially for 100 ms. */
     @Test
     void shouldRejoinQuorumWhenSchedulingDelayExceedsInitialAppendPause()
     {

@@ -39,7 +39,7 @@ class TwoClustersTest
         nodes.startAll();
     }
 
-    /** Beta has come to own the market, alone or with alpha as its standby. */
+    /** Makes beta the owner, either degraded or with alpha as its standby. */
     private void liveAndPromoteBeta(final boolean isAlone)
     {
         live(0);
@@ -55,7 +55,7 @@ class TwoClustersTest
         stop();
     }
 
-    /** Alpha owns the market with one frame; answers beta's journal of another cluster, where beta owned it alone. */
+    /** Starts a cluster in which alpha owns one frame. Returns beta's journal from another cluster, where beta ran degraded. */
     private MemoryJournal liveBesideForeign(final long degradeAfterNs)
     {
         liveAndPromoteBeta(true);
@@ -121,7 +121,7 @@ class TwoClustersTest
         goesOnOnceEmptied(beta);
     }
 
-    /** Each of the two would go on alone when it hears no standby. */
+    /** Each node would run degraded if it found no standby. */
     @Test
     void shouldNotHaveTwoOwnersWhenBothMayRunDegraded()
     {
@@ -133,7 +133,7 @@ class TwoClustersTest
         assertEquals("DURABLE W=1", alpha.append(BTC, "b"));
     }
 
-    /** Beta heard nobody when it was started, and may go on alone. */
+    /** Beta found no other node when it started, and may run degraded. */
     @Test
     void shouldNotStepDownForAnOwnerOfAnotherClusterThatWasThereFirst()
     {

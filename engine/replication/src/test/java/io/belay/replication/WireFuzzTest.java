@@ -6,10 +6,10 @@ import io.belay.wire.FuzzRun;
 import org.junit.jupiter.api.Test;
 
 /**
- * Damaged messages on the streams between a client, an owner and a standby. None throws out of a duty cycle, none is
- * reported by anything but a refusal, and nothing is acknowledged that is not stored.
+ * Injects corrupted messages into the streams between a client, an owner and a standby. No duty cycle may throw, every error must
+ * be a deliberate rejection, and every acknowledged frame must be stored.
  * <p>
- * To run for long: {@code -Dtest=WireFuzzTest -Dbelay.fuzz.seconds=3600}, see {@link FuzzRun}.
+ * For a long run, use {@code -Dtest=WireFuzzTest -Dbelay.fuzz.seconds=3600}; see {@link FuzzRun}.
  */
 class WireFuzzTest
 {
@@ -33,7 +33,7 @@ class WireFuzzTest
         });
     }
 
-    /** Such a message may be a lie that only a signature could tell; it must still not break anything. */
+    /** Only authentication could detect some of these messages, but they must still not crash a node or corrupt a journal. */
     @Test
     void shouldFailOnlyWithMessageOnArbitraryMessageCorruption()
     {

@@ -22,7 +22,7 @@ class CycleCatalogTest
     void shouldLookFurtherBackWhenACycleHoldsOnlyASupersedingEntry()
     {
         add(1, 7, market(1, 7, 7));
-        add(8, 20, market(0, 5, 1)); // Positions 6 and 7 are taken back.
+        add(8, 20, market(0, 5, 1)); // Positions 6 and 7 are superseded.
         add(21, 30, market(6, 9, 4));
 
         assertEquals(1, catalog.sequenceNotAfter(MARKET, 1));
@@ -35,7 +35,7 @@ class CycleCatalogTest
     void shouldNotMistakeSupersededEntryOfEarlierCycleForLiveEntry()
     {
         add(1, 100, market(1, 100, 100));
-        add(101, 101, market(0, 49, 1)); // Positions 50 to 100 are taken back.
+        add(101, 101, market(0, 49, 1)); // Positions 50 to 100 are superseded.
         add(102, 122, market(50, 70, 21));
         add(123, 163, market(30, 69, 41)); // And positions 30 to 70.
 

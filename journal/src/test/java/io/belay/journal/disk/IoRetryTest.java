@@ -14,7 +14,7 @@ class IoRetryTest
     private long nowMs = 1_800_000_000_000L;
     private final IoRetry ioRetry = new IoRetry(() -> nowMs);
 
-    /** A file is read in pieces, and a bad place in it is met again and again. */
+    /** A file is read in chunks, and each attempt hits the same bad block. */
     @Test
     void shouldKeepErrorUntilNoWorkRemains()
     {

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Cuts the power of real file systems under a running journal. {@code -Dbelay.test.cuts=N} asks for so many cuts, half
- * of them on each file system; then a machine that cannot do it fails instead of skipping, and the tables are written
- * to {@code target/power-cuts.md}.
+ * Cuts the power of real file systems under a running journal. {@code -Dbelay.test.cuts=N} runs N cuts, half on each file system,
+ * and writes the tables to {@code target/power-cuts.md}. With that property, a missing prerequisite fails the test instead of
+ * skipping it.
  */
 @Tag("slow")
 class RealPowerCutTest
@@ -60,7 +60,7 @@ class RealPowerCutTest
         }
     }
 
-    /** A rig that never saw a loss would prove nothing; and a step whose loss it never saw would need no force. */
+    /** The control group shows that the test can detect data loss, and that each fsync is necessary. */
     @ParameterizedTest
     @MethodSource("omissions")
     void shouldLoseAcknowledgedFramesWhenAStepIsLeftOut(final Omission omission) throws Exception

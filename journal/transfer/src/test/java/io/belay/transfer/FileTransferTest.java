@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An ordinary file that is named by its SHA-256 comes from a peer, whatever happens to both and on the way. */
+/** Downloads a file, named by its SHA-256, with faults in the sender, the receiver and the network. */
 class FileTransferTest
 {
     private static final long MS = 1_000_000;
@@ -40,7 +40,7 @@ class FileTransferTest
     private byte[] bytes = new byte[50_300];
     private Pull pull = new Pull(1_000);
     private Peer peer = this::sendWindow;
-    /** What becomes of the pieces of a window. */
+    /** The network's effect on the chunks of one window. */
     private UnaryOperator<List<Piece>> way = (pieces) -> pieces;
     private long nowNs;
 
@@ -62,7 +62,7 @@ class FileTransferTest
         }
     }
 
-    /** All that a program says of the files that it fetches. */
+    /** A minimal receiver. */
     private final class Pull extends FileReceiver<PulledFile>
     {
         Pull(final long firstSession)
@@ -253,7 +253,7 @@ class FileTransferTest
         @Override
         public boolean isSameTransfer(final FileRequest other)
         {
-            return true; // Nobody else asks.
+            return true; // There is only one requester.
         }
 
         @Override
@@ -275,7 +275,7 @@ class FileTransferTest
         }
     }
 
-    /** All that a program says of the files that it sends. */
+    /** A minimal sender. */
     private final class Server extends FileSender<Ask>
     {
         Server()

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What needs a clock in hand, or more datagrams than sockets carry quickly. {@code EncryptedSocketTest} has the rest. */
+/** The cases that need a controlled clock or very many datagrams. {@code EncryptedSocketTest} covers the others. */
 class DatagramDecryptorTest
 {
     private static final Secret OLD = new Secret("old".getBytes(US_ASCII), "");
@@ -53,7 +53,7 @@ class DatagramDecryptorTest
         return Arrays.copyOf(datagram.array(), datagram.remaining());
     }
 
-    /** Null when it is taken. */
+    /** Returns null if the datagram is accepted. */
     private Refusal open(final DatagramDecryptor.Socket at, final byte[] datagram)
     {
         final byte[] bytes = datagram.clone();
@@ -169,7 +169,7 @@ class DatagramDecryptorTest
         assertEquals(Refusal.REPEATED, open(datagramDecryptor.newSocket(), old));
     }
 
-    /** As when a node is started again, and its driver stays. */
+    /** As when a node restarts while its driver keeps running. */
     @Test
     void shouldRejectReplayOnNewSocket()
     {

@@ -157,7 +157,7 @@ class KeyLimitsTest
         assertTrue(16 * DatagramEncryptor.KEY_BYTES_MAX < Math.pow(2, 24.5) * (1 << 14), "the limit of TLS 1.3");
     }
 
-    /** Release 4599dc31 does not know that lives follow each other. It treats each as a new sender. */
+    /** Release 4599dc31 does not link a sender's successive session ids. It treats each as a new sender. */
     @Test
     void shouldSendWhatAReceiverWithoutHistoryAccepts()
     {

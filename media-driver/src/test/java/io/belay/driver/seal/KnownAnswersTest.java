@@ -52,7 +52,7 @@ class KnownAnswersTest
         return HEX.formatHex(sealed, sealed.length - Gcm.TAG_LENGTH, sealed.length);
     }
 
-    /** Drivers of later versions must open it, too. */
+    /** Later releases must be able to decrypt this datagram. */
     @Test
     void shouldDecryptVersion1Datagram()
     {

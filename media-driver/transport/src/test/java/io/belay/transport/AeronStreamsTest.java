@@ -141,7 +141,7 @@ class AeronStreamsTest
         Await.until("room", () -> send(out, last, 1000));
     }
 
-    /** A driver clears the log of a client that it has given up, whatever that client is doing with it. */
+    /** A driver clears the log buffer of a client that has timed out, even while that client is using it. */
     @Test
     void shouldKeepDeliveredMessageIntactWhenLogBufferIsCleared()
     {
@@ -263,7 +263,7 @@ class AeronStreamsTest
 
         for (int i = 0; publication.position() < 20L * TERM_BYTES; i++)
         {
-            // There is room: so the only refusal that is left is the end of a term.
+            // With space in the window, only the end of a term could cause a refusal.
             Await.until("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
             assertTrue(send(out, i, 200), "refused at position " + publication.position());
             Await.until("room", () -> publication.availableWindow() > 2 * MTU_BYTES);
@@ -407,7 +407,7 @@ class AeronStreamsTest
         };
         final com.sun.management.ThreadMXBean threads =
             (com.sun.management.ThreadMXBean)ManagementFactory.getThreadMXBean();
-        // The compiler's own doings may cost the thread some bytes once; what a message costs, it costs in each window.
+        // The compiler may allocate once on this thread. An allocation per message would show in every window.
         long least = Long.MAX_VALUE;
         for (int window = 1; window <= 5; window++)
         {
@@ -430,7 +430,7 @@ class AeronStreamsTest
         assertTrue(received[0] >= 50_000, "received " + received[0]);
     }
 
-    /** A stream that is connected takes nothing until the driver has set its limit. */
+    /** A connected stream is back pressured until the driver has set its limit. */
     private static boolean hasRoom(final OutboundStream out)
     {
         final boolean isClaimed = out.claim(8);

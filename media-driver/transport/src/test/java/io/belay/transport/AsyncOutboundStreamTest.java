@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is opened while driver and client are run by the test only. */
+/** Opens streams asynchronously, with a driver and a client that only the test's thread runs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AsyncOutboundStreamTest
 {
@@ -71,7 +71,7 @@ class AsyncOutboundStreamTest
         assertEquals(List.of(), refusals);
     }
 
-    /** Else one client whose stream cannot be opened would end the agent that answers all. */
+    /** Otherwise one client whose stream cannot be opened would stop the agent that serves all clients. */
     @Test
     void shouldReportErrorOnceWithoutThrowingWhenDriverRejectsPublication()
     {
@@ -101,7 +101,7 @@ class AsyncOutboundStreamTest
         assertEquals(List.of(), refusals);
     }
 
-    /** The client's own thread may not be run for long, while agents meet the streams that are closed by now. */
+    /** The conductor thread may not run for a long time, while agents already find their streams closed. */
     @Test
     void shouldReportDriverLossDetectedWhileOpeningStream()
     {

@@ -23,7 +23,7 @@ class DriverClientsTest
     @TempDir
     private Path folder;
 
-    /** Nobody runs its conductor, as in a killed process: it never says that it lives, and never takes leave. */
+    /** Connects a client whose conductor never runs. Like a killed process, it sends no heartbeat and never disconnects. */
     private static Aeron dead(final DriverFixture fixture)
     {
         return Aeron.connect(new Aeron.Context()
@@ -32,7 +32,7 @@ class DriverClientsTest
             .useConductorAgentInvoker(true));
     }
 
-    /** A driver knows a client from when it first asked for something. */
+    /** A driver registers a client at its first request. */
     private static long living(final DriverFixture fixture)
     {
         fixture.streams.aeron().addCounter(7777, "of the living");

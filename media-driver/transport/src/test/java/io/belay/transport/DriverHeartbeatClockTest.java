@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A driver whose clock the test sets, as a wall clock is set, and clients of this process, whose clock stays.
- */
+/** Steps the driver's wall clock, while the clock of its clients stays unchanged. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DriverHeartbeatClockTest
 {
@@ -133,7 +131,7 @@ class DriverHeartbeatClockTest
         }
     }
 
-    /** The system lets go of the lock; the heartbeat of the last second stays. */
+    /** The kernel releases the lock, while the last heartbeat still looks recent. */
     @Test
     void shouldNoticeLongBeforeTheTimeoutThatTheDriverWasKilled()
     {
@@ -151,7 +149,7 @@ class DriverHeartbeatClockTest
         }
     }
 
-    /** A driver has its file a moment before it has its lock. */
+    /** A driver creates the file a moment before it locks it. */
     @Test
     void shouldNotDeclareStartingDriverDead() throws IOException
     {
@@ -187,7 +185,7 @@ class DriverHeartbeatClockTest
         }
     }
 
-    /** A client looks whether its driver lives each time that it says that it lives itself. */
+    /** A client checks its driver's liveness at each of its own heartbeats. */
     private static void awaitLivenessChecks(final AeronStreams streams)
     {
         final DriverClients clients = new DriverClients(streams.aeron());

@@ -11,7 +11,7 @@ import io.aeron.exceptions.DriverTimeoutException;
 import org.agrona.concurrent.AgentTerminationException;
 import org.junit.jupiter.api.Test;
 
-/** What a client reports when the driver has given it up, in whichever way it notices. */
+/** What a client reports when it loses its driver, for each way of detecting the loss. */
 class DriverLossDetectorTest
 {
     private final List<Throwable> errors = new ArrayList<>();
@@ -43,7 +43,7 @@ class DriverLossDetectorTest
         assertTrue(AeronStreams.isStandstill(loss));
     }
 
-    /** As when memory is full and a page cannot be given: the thread ends, and with it the client, but for its streams. */
+    /** As when a page cannot be mapped: the thread dies and the client stops working, but its streams stay open. */
     @Test
     void shouldTreatDeathOfClientConductorAsDriverLoss()
     {
@@ -99,7 +99,9 @@ class DriverLossDetectorTest
         assertEquals(1, losses.size());
     }
 
-    /** Whoever opens a stream looks after the driver, too, and may be the one that ends the client for its silence. */
+    /**
+     * A thread that opens a stream also checks the driver, so it may be the one that detects the timeout and closes the client.
+     */
     @Test
     void shouldReportOnlyDriverLossWhenAnotherThreadClosedClient()
     {

@@ -38,7 +38,7 @@ class UdpPortsTest
         assertThrows(TransportException.class, () -> UdpPorts.free(UdpPorts.BLOCK_LENGTH + 1));
     }
 
-    /** The kernel tells two holders apart as it does two processes. By chance alone, some of so many would meet. */
+    /** The kernel arbitrates between instances as it does between processes. With random ports, this many would collide. */
     @Test
     void shouldNotAllocatePortThatAnotherProcessMayUseLater()
     {

@@ -84,7 +84,7 @@ class AdaptiveIdleStrategyTest
         idle(12);
         idle.idle(1);
         nowNs += 30 * STEP_NS;
-        idle(1); // Since the first idle moment behind the silence, 42 steps have passed.
+        idle(1); // 42 steps have passed since the first idle call after the quiet period.
         parks.clear();
         yields = 0;
         idle(43);

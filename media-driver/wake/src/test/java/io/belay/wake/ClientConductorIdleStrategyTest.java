@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Would sleep for an hour if it were not woken. */
+/** The strategy under test would sleep for an hour if it were not woken. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClientConductorIdleStrategyTest
 {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Threads that would sleep for a minute when a bell were lost. */
+/** The threads in these tests would sleep for a minute if a wake-up signal were lost. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SleeperTest
 {
@@ -131,7 +131,7 @@ class SleeperTest
             final FutureTask<Void> reading =
                 new FutureTask<>(() -> await(reader, () -> 1 == written.getAcquire() || looks.incrementAndGet() < 0), null);
             new Thread(reading).start();
-            while (looks.get() < 3) // The flag is raised, and the bell for the new stream has rung.
+            while (looks.get() < 3) // The flag is set, and the signal for the new stream has been sent.
             {
                 Thread.onSpinWait();
             }
@@ -146,7 +146,7 @@ class SleeperTest
         }
     }
 
-    /** What nobody announces is found by a look every few milliseconds. */
+    /** Work without a signal is found by polling every few milliseconds. */
     @Test
     void shouldFindWorkWithoutWakeUpSignal()
     {
@@ -163,7 +163,7 @@ class SleeperTest
         }
     }
 
-    /** Its message came about when the sleep ended, and the thread saw it a moment before the bell. */
+    /** A message arrived just as the sleep ended, so the thread saw it before the signal. */
     @Test
     void shouldKeepBlockingAfterWorkOccasionallyArrivesWithoutSignal()
     {
@@ -197,7 +197,7 @@ class SleeperTest
         }
     }
 
-    /** As clients of an earlier version. */
+    /** Clients of earlier releases send no signal. */
     @Test
     void shouldSleepLongOnlyWhenAllWritersSignal()
     {
@@ -232,7 +232,7 @@ class SleeperTest
         return isOftenAwake(sleeper, () -> {});
     }
 
-    /** Whether it comes back more than ten times in a hundred milliseconds without work; a busy machine gets several tries. */
+    /** Returns whether an idle sleeper wakes more than ten times in 100 ms. A busy machine gets several attempts. */
     private static boolean isOftenAwake(final Sleeper sleeper, final Runnable before)
     {
         int most = 0;
@@ -287,7 +287,7 @@ class SleeperTest
         }
     }
 
-    /** What callers sent meanwhile has gathered, and what they send from then on wakes it. */
+    /** Messages that callers sent meanwhile are batched, and later ones wake the reader again. */
     @Test
     void shouldWakeForCallersAgainOnceDeferralIsDisabled() throws InterruptedException
     {

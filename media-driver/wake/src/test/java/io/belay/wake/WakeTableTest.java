@@ -48,7 +48,7 @@ class WakeTableTest
         assertEquals(5, table.allocateSlot(7));
     }
 
-    /** A driver and a node of two users have a group in common, and each its own umask. */
+    /** A driver and a node run as different users, with a common group and their own umasks. */
     @Test
     void shouldGrantGroupAccessToFilesInDriverDirectory() throws IOException
     {

@@ -11,7 +11,7 @@ class YieldThrottleTest
     private long nowNs;
     private long yieldCount;
 
-    /** Answers for how long others have run meanwhile. */
+    /** Returns the time that was yielded to other threads. */
     private long work(final int pieces, final long turnNs)
     {
         final YieldThrottle throttle = new YieldThrottle(() ->

@@ -22,13 +22,11 @@ import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/**
- * Every benchmark runs for one short iteration, with each of its parameters, so that none rots. The times mean nothing.
- */
+/** Runs every benchmark for one short iteration per parameter, to check that it still works. The times are ignored. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PartsTest
 {
-    /** How often each benchmark is run: once with each of its parameters. */
+    /** The expected number of runs of each benchmark: one per parameter. */
     private static final Map<String, Integer> RUNS = Map.ofEntries(
         Map.entry("CodecBenchmark.encodeFrame", 3),
         Map.entry("CodecBenchmark.decodeFrame", 3),

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leaders that are killed, as real processes. */
+/** Kills the process of a cluster's leader. */
 @Timeout(300)
 @WholeBenchmark
 @Tag("slow")

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the peers as they are handed over, each in its own process. Runs after they were put together. */
+/** Runs the assembled peer systems, each in its own process. Needs the packaged jars. */
 @Timeout(300)
 @WholeBenchmark
 @Tag("slow")
@@ -34,7 +34,7 @@ class PeersAssemblyTest
 {
     private static final Path ASSEMBLY = Path.of("target/peers").toAbsolutePath();
     private static final long WARMUP_NS = 100_000_000;
-    private static final long WINDOW_NS = 1_000_000_000; // Long enough for a machine that has other work.
+    private static final long WINDOW_NS = 1_000_000_000; // Long enough for a loaded machine.
 
     @TempDir
     private Path directory;
@@ -101,7 +101,7 @@ class PeersAssemblyTest
     {
         final ProcessBuilder peer = new ProcessBuilder(PeerCommand.of(ASSEMBLY.resolve("belay-peers.jar"), system));
         peer.command().add(BenchJson.line(Specs.of(directory, system, "yield", 256, Map.of())));
-        peer.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // No figure is looked at.
+        peer.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"); // The measured times are not checked.
 
         return peer.redirectErrorStream(true).start();
     }

@@ -29,7 +29,7 @@ class AppendJsonTest
     @Test
     void shouldWriteWhyAnOutcomeIsUnknownAndTheTextOfATimestampOfZero() throws ReflectiveOperationException
     {
-        final Constructor<Outcome> unknown = Outcome.class.getDeclaredConstructor(); // Only a client makes outcomes.
+        final Constructor<Outcome> unknown = Outcome.class.getDeclaredConstructor(); // Outcome has no public constructor.
         unknown.setAccessible(true);
 
         printer.print(unknown.newInstance(), 4, System.nanoTime(), "TIMEOUT");

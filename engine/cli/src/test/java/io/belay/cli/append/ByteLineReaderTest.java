@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ByteLineReaderTest
 {
-    private static final Charset BYTES = StandardCharsets.ISO_8859_1; // Each character one byte.
+    private static final Charset BYTES = StandardCharsets.ISO_8859_1; // One byte per character.
     private static final int LENGTH_MAX = 10;
 
     private static List<String> lines(final String bytes) throws IOException

@@ -24,7 +24,7 @@ class RebalancePlanTest
         return new RebalancePlan.MarketPlacement(market, owner, standby, home, true);
     }
 
-    /** All moves that it wants, as market and new owner. */
+    /** Returns all moves of the plan, as market and new owner. */
     private static List<String> run(final RebalancePlan plan)
     {
         final List<String> moves = new ArrayList<>();

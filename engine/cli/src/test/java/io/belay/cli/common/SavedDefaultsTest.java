@@ -21,9 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 
-/**
- * What commands mean when they are not told.
- */
+/** The defaults that commands use for omitted options. */
 class SavedDefaultsTest
 {
     private final Map<String, String> environment = new HashMap<>();
@@ -138,7 +136,7 @@ class SavedDefaultsTest
         assertEquals("gamma", nodeOf("append", "--market", "A", "--node", "gamma"));
     }
 
-    /** The two modes refuse a file without coordinators in different words, and before they ask anything. */
+    /** The two modes reject a file without coordinators with different messages, before they send any request. */
     @Test
     void shouldChooseClusterStatusModeByPrecedence() throws IOException
     {

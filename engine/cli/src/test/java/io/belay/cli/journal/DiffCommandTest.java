@@ -323,7 +323,7 @@ class DiffCommandTest
         assertTrue(diff().lines().size() == 2, "seed " + seed);
     }
 
-    /** Markets in a random order, each in its own. */
+    /** Interleaves the markets randomly, and keeps the order within each. */
     private static void fill(
         final TestJournal journal, final WalEntries[] markets, final int count, final Random random,
         final int differing, final int at)

@@ -104,7 +104,7 @@ class DumpCommandTest
             @Override
             public void flush()
             {
-                // Nothing is kept.
+                // Nothing is buffered.
             }
 
             @Override
@@ -301,7 +301,7 @@ class DumpCommandTest
             assertTrue(run.lines().get(1).contains(" ETH-USD "), run.out());
         }
 
-        // Named by the command, too, and with what cannot be read in its place.
+        // Also with a name from the command line, and with an unreadable file of names.
         assertEquals(List.of(2L), CommandRun.dump(directory, "--market", "ETH-USD").sequences());
         Files.write(temp.resolve("market-names"), new byte[]{(byte)0xFF, (byte)0xFE});
         assertTrue(CommandRun.dump(directory).lines().get(0).contains(MarketId.toHex(btc.marketId())));
@@ -377,7 +377,7 @@ class DumpCommandTest
         return listing;
     }
 
-    /** Entries of two markets by turns, over three files. */
+    /** Fills three files with alternating entries of two markets. */
     private void appendAlternating() throws IOException
     {
         journal.append(btc.epochStart(1));

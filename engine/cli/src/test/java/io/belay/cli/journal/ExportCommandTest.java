@@ -121,7 +121,9 @@ class ExportCommandTest
             run.out());
     }
 
-    /** The journal lacked only what is no frame when its history went on behind a base; an application's snapshot covers them. */
+    /**
+     * The history base replaced only control entries, so the earlier frames are live. An application snapshot would cover them.
+     */
     @Test
     void shouldExportFramesBeforeHistoryBaseThatReplacesOnlyControlEntries()
     {
@@ -191,7 +193,7 @@ class ExportCommandTest
         assertTrue(none.out().endsWith(",7,1,3\r\n"), none.out());
     }
 
-    /** An empty table alone would not say that another hour was meant. */
+    /** An empty table alone would not reveal that a time was misinterpreted. */
     @Test
     void shouldParseCommonTimeFormatsAndReportInterpretation()
     {

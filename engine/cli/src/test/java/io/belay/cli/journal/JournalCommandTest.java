@@ -25,7 +25,7 @@ class JournalCommandTest
 
     private final WalEntries btc = new WalEntries("BTC-USD");
 
-    /** Comes upon a page that the machine cannot bring. */
+    /** Fails as if a mapped page could not be read. */
     @Command(name = "unlucky")
     private static final class UnluckyCommand extends JournalCommand
     {
@@ -72,7 +72,7 @@ class JournalCommandTest
             final CommandRun verify = CommandRun.verify(mount.resolve("journal"));
             assertEquals(0, verify.exitCode(), verify.err());
             assertEquals(2, CommandRun.dump(mount.resolve("journal")).lines().size());
-            Files.delete(ballast); // Closing the journal in order takes room.
+            Files.delete(ballast); // A clean close needs free space.
         }
         finally
         {

@@ -35,7 +35,7 @@ class ReplayCommandTest
     private Path directory;
     private TestJournal journal;
 
-    /** Standard output that takes no byte. */
+    /** A standard output on which every write fails. */
     private record Refusing(String reason) implements WritableByteChannel
     {
         @Override

@@ -107,7 +107,7 @@ class TailCommandTest
         }
     }
 
-    /** A tail that tells when it has printed something for the first time. */
+    /** A tail command that signals its first output. */
     private static final class Follower
     {
         private final StringWriter out;
@@ -164,7 +164,7 @@ class TailCommandTest
             assertTrue(told.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "it reads nothing");
         }
 
-        // The clock of these journals stands, so that even the names of the files are those of before.
+        // The journals' clock is fixed, so the new files even have the same names.
         IoUtil.delete(directory.toFile(), false);
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -199,7 +199,7 @@ class TailCommandTest
             }
 
             new TestJournal(directory).close(); // Begins a second file.
-            Files.delete(directory.resolve("identity")); // As in the moment when a journal is made.
+            Files.delete(directory.resolve("identity")); // As while a journal is being created.
             assertEquals(EntryWalk.Step.FILE_END, walk.next());
             assertEquals(EntryWalk.Step.DEFECT, walk.next());
             assertTrue(walk.isReplaced());

@@ -308,7 +308,7 @@ class VerifyCommandTest
         final Path image = temp.resolve("image");
         try (TestJournal journal = new TestJournal(directory))
         {
-            journal.copyTo(image); // Its first file was settled by opening it again, the other one says what it holds.
+            journal.copyTo(image); // Reopening has settled the first file. The second file records where the first one ends.
         }
 
         final List<Path> files = JournalFiles.open(image).paths();
@@ -404,7 +404,7 @@ class VerifyCommandTest
         final Path clients = clientsFile();
         final byte[] bytes = Files.readAllBytes(clients);
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        // The last market's last bytes are the checksum of a frame; the message's own is made right again.
+        // The last market ends with a frame's checksum. Change that, and recompute the message's own checksum.
         final int head = 8 + ClientWindowsDecoder.BLOCK_LENGTH;
         final int crcOffset = 8 + MarketClientsDecoder.crc32cEncodingOffset();
         int market = head;
@@ -541,7 +541,7 @@ class VerifyCommandTest
         assertVerifyAndOpenFail("the file was intact when an earlier recovery stored it");
     }
 
-    /** What keeps a node from starting verify calls damage, too, and with the same reason. */
+    /** Asserts that verify reports corruption, and that opening the journal fails for the same reason. */
     private void assertVerifyAndOpenFail(final String words) throws IOException
     {
         final CommandRun run = CommandRun.verify(directory);
@@ -600,7 +600,7 @@ class VerifyCommandTest
         try (TestJournal journal = new TestJournal(directory))
         {
             final CompletableFuture<Void> checker = CompletableFuture.runAsync(this::checkRepeatedly);
-            // Five files' worth, so that files are begun, finished and summarized under the eyes of the reader.
+            // Enough for five files, so that files are created, finished and summarised while verify reads.
             for (int i = 0; i < 4_000; i++)
             {
                 journal.append(btc.frame(new byte[1000]));
@@ -712,7 +712,7 @@ class VerifyCommandTest
         assertNotEquals("", run.out());
     }
 
-    /** Three files, the first two sealed, closed in order; answers the last sequence. */
+    /** Writes three files, seals the first two, closes the journal, and returns the last sequence. */
     private long makeJournal() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))

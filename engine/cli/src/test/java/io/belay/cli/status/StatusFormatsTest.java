@@ -26,16 +26,14 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.Alone;
 import org.junit.jupiter.api.Test;
 
-/**
- * Scripts read each format of {@code belay status} as it is. {@code -Dbelay.golden.write=true} writes the file anew.
- */
+/** Scripts depend on each format of {@code belay status}. {@code -Dbelay.golden.write=true} regenerates the expected output. */
 class StatusFormatsTest
 {
     private static final Path GOLDEN = Path.of("src/test/resources/status.txt");
     private static final Map<Integer, String> NODES = Map.of(1, "alpha", 2, "beta");
     private static final long SECOND_NS = 1_000_000_000L;
 
-    /** Each figure has a value of its own, which grows by the steps. */
+    /** Gives each field its own value, which grows with each step. */
     private static long value(final Enum<?> field, final int steps)
     {
         return (1 + Math.floorMod(field.name().hashCode(), 9973)) * 1001L * steps;
@@ -109,7 +107,7 @@ class StatusFormatsTest
             StatusText.print(status, status.markets(), isAlive, true, out);
             out.println();
             StatusScreen.of(status, status.markets(), List.of(), rates, MarketOrder.NAME, 200, 40).stream()
-                .skip(1) // It has the time of day.
+                .skip(1) // This contains the time of day.
                 .forEach(out::println);
             out.println();
             out.println(StatusJson.of(status, status.markets(), isAlive ? rates : null).replace(",\"", ",\n\""));

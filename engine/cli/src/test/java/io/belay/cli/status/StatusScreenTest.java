@@ -27,9 +27,7 @@ import io.belay.node.SeenCoordinators;
 import io.belay.replication.log.OwnerState;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a watched node looks like, from figures that no real node would show so soon.
- */
+/** The screen of {@code belay status --watch}, with values that a real node would take long to reach. */
 class StatusScreenTest
 {
     private static final long SECOND_NS = 1_000_000_000L;
@@ -155,7 +153,7 @@ class StatusScreenTest
             @Override
             public void flush()
             {
-                // Nothing is kept back.
+                // Nothing is buffered.
             }
 
             @Override

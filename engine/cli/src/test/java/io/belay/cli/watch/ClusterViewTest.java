@@ -140,7 +140,7 @@ class ClusterViewTest
         for (int i = 0; i < 20_000; i++)
         {
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[84 + random.nextInt(300)]);
-            bytes.putInt(20, 1); // Behind no counters a table of this version begins.
+            bytes.putInt(20, 1); // Zero counters, followed by a table of the current version.
             for (int offset = 24; offset + Integer.BYTES <= bytes.capacity(); offset += Integer.BYTES)
             {
                 bytes.putInt(offset, 0 == random.nextInt(20) ? random.nextInt() : random.nextInt(1 << random.nextInt(8)));

@@ -8,7 +8,7 @@ import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-/** A trading process embeds the client: whatever it drags along, that process has to live with. */
+/** Applications embed the client, so its dependencies must stay minimal. */
 class ClientClassPathTest
 {
     @Test
@@ -20,7 +20,7 @@ class ClientClassPathTest
             "net/openhft/chronicle/bytes/Bytes.class",
             "net/openhft/chronicle/core/Jvm.class",
             "com/sun/jna/Native.class",
-            "io/aeron/cluster/ConsensusModule.class", // Of aeron-all, which would hide its Agrona from Maven.
+            "io/aeron/cluster/ConsensusModule.class", // Part of aeron-all, which would hide its Agrona from Maven.
             "io/belay/journal/Journal.class",
             "io/belay/replication/package-info.class",
             "io/belay/node/package-info.class",

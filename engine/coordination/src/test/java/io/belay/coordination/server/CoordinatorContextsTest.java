@@ -19,7 +19,7 @@ class CoordinatorContextsTest
     @TempDir
     private Path directory;
 
-    /** Below this an archive refuses the next term, and its member ends when another machine dies. */
+    /** Below its free space threshold an archive refuses the next term, so its coordinator would exit at the next election. */
     @Test
     void shouldSetLowStorageThresholdToTwoSegments()
     {
@@ -34,7 +34,7 @@ class CoordinatorContextsTest
         }
     }
 
-    /** When all members lack a log that their lists name, nobody leads who could tell them. */
+    /** If all members lack a log that their recording logs list, there is no leader from which they could recover. */
     @Test
     @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldReportAeronClusterTerminationDuringStartup() throws Exception

@@ -41,7 +41,7 @@ class CoordinatorLogTest
         CloseHelper.close(group);
     }
 
-    /** Its driver gives up who says nothing, and a command after the rest would wait for the next client. */
+    /** The driver times out a silent client, and the first command after an idle period would then wait for a new one. */
     @Test
     void shouldKeepAeronClientAliveWhileIdle()
     {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CoordinatorQuorumMonitorTest
 {
-    /** It looks every ten seconds. */
+    /** The monitor polls every ten seconds. */
     private static final int SPEED = 4;
 
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that were away, and what a group of Aeron Cluster makes of them. */
+/** Coordinators that rejoin Aeron Cluster after an absence. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CoordinatorRejoinTest
 {
@@ -35,7 +35,7 @@ class CoordinatorRejoinTest
         CloseHelper.close(group);
     }
 
-    /** It deletes its log before it takes the others', and may be killed in between. */
+    /** A member deletes its log before it copies another member's, and may be killed in between. */
     @Test
     void shouldStartWhenRecordingLogNamesMissingRecording()
     {
@@ -48,7 +48,7 @@ class CoordinatorRejoinTest
         Await.until("it takes part", () -> group.takesPart("c3"));
     }
 
-    /** Aeron Cluster would not start with it. */
+    /** Aeron Cluster would not start without the listed snapshot. */
     @Test
     void shouldTakeANewSnapshotWhenItsOwnIsGone()
     {
@@ -61,7 +61,7 @@ class CoordinatorRejoinTest
         }
     }
 
-    /** So does one whose disk is nearly full. */
+    /** An archive also stops when its disk is nearly full. */
     @Test
     @Timeout(value = 40, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldNotWaitForSnapshotAfterArchiveStops()

@@ -32,7 +32,7 @@ class CoordinatorServiceTest
         }
     }
 
-    /** One that is asked for nothing but its idle strategy and its position. */
+    /** Returns a stub that provides only an idle strategy and a position. */
     static Cluster cluster(final long position)
     {
         return (Cluster)Proxy.newProxyInstance(

@@ -20,7 +20,7 @@ class CoordinatorStatusAgentTest
 {
     private static final long LIVENESS_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** It shares its thread with what waits for the archive. */
+    /** The agent shares its thread with calls that block on the archive. */
     @Test
     void shouldRespondAfterPauseLongerThanDriverTimeout() throws Exception
     {
@@ -48,7 +48,9 @@ class CoordinatorStatusAgentTest
         }
     }
 
-    /** Both are on one machine, and a command listens where the one before has asked the other group. */
+    /**
+     * Two coordinator clusters share a machine, and a command reuses the port from which another has queried the other cluster.
+     */
     @Test
     void shouldNotBeMistakenForMemberOfAnotherCluster() throws Exception
     {

@@ -130,7 +130,7 @@ class CoordinatorTest
         assertEquals("c1 of c1", Files.readString(directory.resolve("c1/member")));
     }
 
-    /** A store to a page that a full memory file system cannot give is an error, too. */
+    /** Writing to a mapped page on a full tmpfs throws such an Error. */
     @Test
     void shouldStopWhenOneThreadDies() throws Exception
     {
@@ -151,7 +151,7 @@ class CoordinatorTest
                 @Override
                 public void onReachable(final NoCoordinatorException loss)
                 {
-                    // It is alone.
+                    // No other member is running.
                 }
             });
             assertTrue(hasEnded.await(40, TimeUnit.SECONDS));
@@ -161,7 +161,7 @@ class CoordinatorTest
             error.contains("no such page")), errors::toString);
     }
 
-    /** The same while it starts. */
+    /** The same Error during startup. */
     @Test
     void shouldStopOnStartupError() throws Exception
     {
@@ -185,7 +185,7 @@ class CoordinatorTest
         });
     }
 
-    /** Aeron says that it ends before it says why. */
+    /** Aeron signals termination before it reports the cause. */
     @Test
     void shouldReportFailureCauseEvenIfClosedImmediately() throws Exception
     {
@@ -213,7 +213,7 @@ class CoordinatorTest
         assertTrue(errors.contains("expected termination"), errors::toString);
     }
 
-    /** It may be ending the former life: who is interrupted there does not wait for the threads that use its memory. */
+    /** A restart may be closing the previous instance. If interrupted, it would not wait for the threads that use its memory. */
     @Test
     void shouldWaitForRestartInProgressWithoutInterruptingIt() throws Exception
     {
@@ -279,12 +279,12 @@ class CoordinatorTest
         assertEquals(Set.of("c1"), coordinatorQueryResult.reached());
     }
 
-    /** As it is after the wall clock was set: who went by that would take the driver for dead. */
+    /** This happens after a step of the wall clock. A client that trusted that clock would consider the driver dead. */
     @Test
     void shouldDeleteOldSnapshotsThoughItsClockIsAnHourBehind()
     {
         final GroupMembers members = Group.onFreePorts(1);
-        final Path firstSnapshot = directory.resolve("archive/1-0.rec"); // 0 is the log.
+        final Path firstSnapshot = directory.resolve("archive/1-0.rec"); // Recording 0 is the log.
         try (MediaDriver driver = Group.newDriver();
             Coordinator member = Coordinator.prepare(members, "c1", directory, MediaDriver::launch, (error) -> {}, () -> {},
                 () -> () -> System.currentTimeMillis() - TimeUnit.HOURS.toMillis(1)))
@@ -358,7 +358,7 @@ class CoordinatorTest
     {
         group = new Group(3, directory).startAll();
         take(whole(arbiter(1, group.log())), ALPHA);
-        // The other two are a quorum, so the right may have been granted before c3 has heard of it.
+        // The other two are a quorum, so the permit may have been granted before c3 has applied it.
         group.awaitState("c3", (state) -> state.permits().containsKey("BTC-USD") && 1 == state.permits().get("BTC-USD").nodeId());
         group.stop("c1");
         group.stop("c2");

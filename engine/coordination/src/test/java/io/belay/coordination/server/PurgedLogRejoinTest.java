@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that comes back with less than the others still have. */
+/** A coordinator that rejoins after the others have purged the log entries that it needs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class PurgedLogRejoinTest
@@ -70,7 +70,7 @@ class PurgedLogRejoinTest
         assertEquals(1, Group.holder(group.look(30)));
     }
 
-    /** So nobody leads yet who could tell a member what it lacks. */
+    /** Restarts all members, so that there is no leader yet to tell a member what it lacks. */
     private void switchOnTogether()
     {
         group.stop("c1");

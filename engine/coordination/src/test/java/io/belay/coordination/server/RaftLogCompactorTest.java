@@ -36,7 +36,7 @@ class RaftLogCompactorTest
         store.close();
     }
 
-    /** Whoever was refilled while its source died may have them in any order. */
+    /** A member whose source died during a snapshot install may have recorded its snapshots in any order. */
     @Test
     void shouldKeepTheNewestSnapshotThoughAnOlderOneWasStoredLater()
     {
@@ -47,7 +47,7 @@ class RaftLogCompactorTest
         assertEquals(List.of(0L, 3L, 4L, 5L, 6L), CoordinatorRejoin.recordings(store.client()));
     }
 
-    /** The service had written its half when the module could not write the other one. */
+    /** The service has written its part of the snapshot, but the consensus module could not write the other part. */
     @Test
     void shouldNotQueryArchiveUntilSnapshotIsComplete()
     {
@@ -56,7 +56,7 @@ class RaftLogCompactorTest
         final AeronArchive.Context context = store.parts().archiveClient(store.aeron());
         final RaftLogCompactor keeper = keeper(3_000, context);
         look(keeper);
-        context.controlRequestChannel(null); // So it cannot connect.
+        context.controlRequestChannel(null); // Prevents the compactor from connecting.
         assertDoesNotThrow(() -> look(keeper));
         store.snapshot(3_000);
         assertThrows(ConfigurationException.class, () -> look(keeper));

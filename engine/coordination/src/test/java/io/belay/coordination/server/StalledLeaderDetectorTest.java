@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-/** A leader whose disk stands still makes room for another one. */
+/** A leader whose disk stalls steps down, so that another one can be elected. */
 class StalledLeaderDetectorTest
 {
     private static final long LOOK_NS = 100_000_000L;
@@ -36,7 +36,7 @@ class StalledLeaderDetectorTest
         assertEquals(0, endCount);
     }
 
-    /** The archive's thread was not run either. */
+    /** The archive's thread was paused too. */
     @Test
     void shouldKeepRunningAfterProcessPause()
     {
@@ -54,7 +54,7 @@ class StalledLeaderDetectorTest
         pass(10 * StalledLeaderDetector.STALL_TIMEOUT_NS, false);
         assertEquals(0, endCount);
 
-        isLeader = true; // The others have chosen it, for its log is as long as theirs.
+        isLeader = true; // It was elected, because its log is as long as the others'.
         pass(LOOK_NS, false);
         assertEquals(1, endCount);
     }

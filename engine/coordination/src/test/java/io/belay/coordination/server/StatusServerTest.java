@@ -17,7 +17,7 @@ import io.belay.transport.TransportException;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** With {@link StatusRequest} as its client. */
+/** Tests the server with {@link StatusRequest} as its client. */
 class StatusServerTest
 {
     private static final String SERVER = "server";

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come back with more than the leader has. */
+/** Coordinators that rejoin with a longer log than the leader's. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class UncommittedTailTest
@@ -61,8 +61,8 @@ class UncommittedTailTest
     }
 
     /**
-     * The leader takes a log of an earlier term for a copy of its own. So it answers what nobody else has, and the group forgets
-     * it when it dies: therefore a right counts once most members have carried it out.
+     * The leader mistakes a log of an earlier term for a replica of its own. It then acknowledges commands that no other member
+     * has, and that are lost if it dies. A permit is therefore valid only once a majority has applied it.
      */
     @Test
     void shouldNotLetNodeUsePermissionThatCoordinatorsCanStillLose()
@@ -91,7 +91,7 @@ class UncommittedTailTest
         assertEquals(0, Group.holder(group.look(60)));
     }
 
-    /** Beta's, which counts once the present version is known. */
+    /** Sends beta's request for the permit, which takes effect once it carries the current version. */
     private static boolean wish(final CoordinatorLog log, final RightAnswerDecoder answer)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -114,7 +114,7 @@ class UncommittedTailTest
         return null != answer.buffer();
     }
 
-    /** Else Aeron Cluster does so, after the leader has counted it. */
+    /** Otherwise Aeron Cluster truncates the log after the leader has counted it. */
     @Test
     void shouldTruncateEntriesUnknownToLaterLeader()
     {
@@ -159,10 +159,10 @@ class UncommittedTailTest
         return runner;
     }
 
-    /** Says what a member says that comes back with a long log of an earlier term, and hears the new one without storing it. */
+    /** Imitates a member that rejoins with a long log of an earlier term. It receives the new log without storing it. */
     private static final class LongLog implements Agent
     {
-        /** Which of a member's ports. */
+        /** The index of the log port among a member's ports. */
         private static final int LOG = 2;
 
         private final MediaDriver driver = Group.newDriver();

@@ -210,7 +210,9 @@ class ColdMarketWriterTest extends ColdRig
         assertRebuilt(node, 1);
     }
 
-    /** Before each call of the store and behind each change: the process is killed there, or the store heals. */
+    /**
+     * Fails before each call of the object store and after each change. Then either the process is killed, or the store recovers.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldConvergeWithoutLossAfterFailureAtAnyStep(final boolean isKilled) throws IOException

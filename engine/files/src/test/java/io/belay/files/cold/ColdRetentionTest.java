@@ -17,7 +17,7 @@ import io.belay.files.store.SegmentStore;
 import io.belay.wire.Entry;
 import org.junit.jupiter.api.Test;
 
-/** What the writers delete, and what they do where they may not. */
+/** What the writers delete, and how they behave if deletion is forbidden. */
 class ColdRetentionTest extends ColdRig
 {
     private final Set<String> corrupt = new HashSet<>();
@@ -77,7 +77,7 @@ class ColdRetentionTest extends ColdRig
         assertTrue(stored().startsWith("49-64.segment 60-60.snapshot"), this::stored);
     }
 
-    /** After restic #3023: pruning must stop when what is to stay is damaged. */
+    /** As in restic #3023, pruning must stop if an object that would remain is corrupt. */
     @Test
     void shouldPruneNothingBeforeATruncatedSnapshot() throws IOException
     {

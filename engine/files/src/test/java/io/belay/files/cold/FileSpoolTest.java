@@ -38,7 +38,7 @@ class FileSpoolTest
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random dice = new Random(seed);
-        final Path file = Files.write(directory.resolve("spool"), new byte[1 << 20]); // Of a process that was killed.
+        final Path file = Files.write(directory.resolve("spool"), new byte[1 << 20]); // Left by a killed process.
         final Spool twin = new MemorySpool();
         try (FileSpool spool = new FileSpool(file))
         {

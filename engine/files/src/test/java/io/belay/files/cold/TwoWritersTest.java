@@ -13,7 +13,7 @@ import org.agrona.DirectBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the simulator leaves out: snapshots and their pruning, while two writers die and the store fails or lists late. */
+/** Covers what the simulator does not: snapshots and pruning, with two writers that die and an unreliable object store. */
 class TwoWritersTest extends ColdRig
 {
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);

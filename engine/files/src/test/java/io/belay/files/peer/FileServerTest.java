@@ -71,7 +71,7 @@ class FileServerTest
         };
     }
 
-    /** For chunks of 10 bytes, 30 ahead. */
+    /** Encodes a request for chunks of 10 bytes, with a window of 30 bytes. */
     private byte[] request(final String endpoint, final String name, final long offset)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

@@ -33,7 +33,7 @@ class PeerDownloadTest
     private MemoryFile file;
     private long nowNs;
 
-    /** Of which so many bytes are here already. */
+    /** Prepares the download of a file whose first bytes have already been received. */
     private void want(final int length, final int hereLength)
     {
         bytes = Noise.bytes(length);
@@ -49,7 +49,7 @@ class PeerDownloadTest
         return alpha.peer.poll(List.of(peerDownload), 8, nowNs) + peerDownload.doWork(nowNs);
     }
 
-    /** Time passes only while nothing happens. */
+    /** The clock advances only when there is no work. */
     private PeerDownload.Result finish()
     {
         while (null == peerDownload.result())
@@ -61,7 +61,7 @@ class PeerDownloadTest
         return peerDownload.result();
     }
 
-    /** The test takes the server's place. */
+    /** Returns the next request, so that the test can respond instead of the server. */
     private PullRequest question()
     {
         step();

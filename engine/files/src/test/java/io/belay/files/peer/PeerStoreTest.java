@@ -127,7 +127,8 @@ class PeerStoreTest
     @Test
     void shouldReadObjectsAndPartsOfThem() throws IOException
     {
-        assertEquals(LONG[0] & 0xFF, store.open("a/1", 0, SegmentStore.TO_THE_END).read()); // Its rest is still on the way.
+        assertEquals(LONG[0] & 0xFF, store.open("a/1", 0, SegmentStore.TO_THE_END).read()); // The remaining bytes are still in
+                                                                                            // flight.
         assertEquals("567", read("a/2", 5, 3));
         assertEquals("56789", read("a/2", 5, SegmentStore.TO_THE_END));
         assertEquals("", read("a/2", 10, 1) + read("a/2", 11, 1) + read("a/2", 0, 0) + read("empty", 0, 1));

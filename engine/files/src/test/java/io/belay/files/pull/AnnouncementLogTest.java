@@ -61,7 +61,7 @@ class AnnouncementLogTest
         return new AnnouncementLog(directory, (entry) -> replayed.add(Announcement.of(entry).name()));
     }
 
-    /** Answers all that the file holds then. */
+    /** Appends announcements, and returns the whole file. */
     private byte[] append(final String... names) throws IOException
     {
         try (AnnouncementLog log = open())

@@ -15,7 +15,7 @@ import io.belay.files.peer.ServedContent;
 import io.belay.journal.Sha256;
 import org.junit.jupiter.api.Test;
 
-/** A puller's walks, and what it says of how far it has come. */
+/** The downloader's catch-up scans, and the progress that it reports. */
 class CatchUpTest
 {
     private static final int QUEUE_LENGTH = DownloadConfig.DEFAULT.queueLength();
@@ -78,7 +78,7 @@ class CatchUpTest
             rig.settle();
         }
 
-        assertEquals(List.of(5L, 10L, 20L, 40L, 80L, 160L, 298L, 298L), waits); // Its attempts are part of the five minutes.
+        assertEquals(List.of(5L, 10L, 20L, 40L, 80L, 160L, 298L, 298L), waits); // The attempts count towards the five minutes.
     }
 
     @Test

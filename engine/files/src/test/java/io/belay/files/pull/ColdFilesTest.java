@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Announced files on their way into a cold tier and back. */
+/** Uploads published files to a cold tier, and downloads them from it. */
 class ColdFilesTest
 {
     private static final long INTERVAL_NS = 60_000_000_000L;

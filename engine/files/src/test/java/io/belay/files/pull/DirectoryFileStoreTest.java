@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A puller's folder, and that of alpha, from which it pulls. */
+/** Downloads from alpha's directory into a local one. */
 class DirectoryFileStoreTest
 {
     private static final byte[] BYTES = Noise.bytes(100_000);
@@ -63,7 +63,7 @@ class DirectoryFileStoreTest
         rig.downloader.close();
     }
 
-    /** As a process does, which reads its log first. */
+    /** Starts a downloader, which first replays its log of announcements. */
     private void start(final Announcement... logged)
     {
         fileStore = new DirectoryFileStore(here, RateLimiter.NONE);
@@ -111,7 +111,7 @@ class DirectoryFileStoreTest
         announce(FILE);
     }
 
-    /** Answers how much has come when the puller stops. */
+    /** Stops the downloader in the middle of a file, and returns the number of bytes transferred. */
     private long pullAPart() throws IOException
     {
         put(there.resolve(NAME), BYTES);
@@ -195,7 +195,7 @@ class DirectoryFileStoreTest
         assertTrue(Files.isSymbolicLink(here.resolve(NAME)));
     }
 
-    /** Half a character can be spelled in no locale; under LANG=C no umlaut can. */
+    /** No locale can encode an unpaired surrogate. Under LANG=C, the same applies to any non-ASCII name. */
     @Test
     void shouldSurviveNameUnsupportedByLocalEncoding() throws IOException
     {
@@ -219,7 +219,7 @@ class DirectoryFileStoreTest
         assertFailed(here.resolve("rates").toString());
 
         Files.delete(here.resolve("rates"));
-        rig.alpha.listens(false); // All of it has come.
+        rig.alpha.listens(false); // The whole file has been received.
         rig.following();
         assertHere();
     }

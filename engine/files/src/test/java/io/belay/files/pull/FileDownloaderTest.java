@@ -17,7 +17,7 @@ import io.belay.files.peer.Noise;
 import io.belay.files.peer.ServedContent;
 import org.junit.jupiter.api.Test;
 
-/** Files that are announced while a puller runs. */
+/** Files that are announced while the downloader is running. */
 class FileDownloaderTest
 {
     private static final byte[] BYTES = Noise.bytes(30_000);
@@ -116,7 +116,7 @@ class FileDownloaderTest
         rig.alpha.files.put("a", Noise.spoilt(BYTES));
 
         assertEquals(500, rig.settle());
-        assertEquals(List.of(1, 1, 0), rig.asked()); // The damaged origin is the last one in the second attempt.
+        assertEquals(List.of(1, 1, 0), rig.asked()); // The second attempt tries the corrupt origin last.
         assertEquals("[ENQUEUED=1, PULLED=1, CHECKSUM_MISMATCH=1]", rig.counts());
         assertEquals(1, fileStore.files.get("a").dropCount);
         assertHere();

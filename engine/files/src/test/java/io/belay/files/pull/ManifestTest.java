@@ -39,7 +39,7 @@ class ManifestTest
     void shouldRejectCaseCollisionAndFileDirectoryCollision()
     {
         add("rates/eur.csv");
-        add("rates.txt"); // It sorts between the folder and what lies in it.
+        add("rates.txt"); // It sorts between the directory and its files.
         for (final String name : List.of("rates/EUR.csv", "rates", "RATES", "rates/eur.csv/old", "Rates/Eur.csv/a/b"))
         {
             assertEquals("conflicts with the published file 'rates/eur.csv': remove that file, or use another name",

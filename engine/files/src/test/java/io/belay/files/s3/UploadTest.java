@@ -153,7 +153,7 @@ class UploadTest extends FaultRig
             proxy.plan(LARGE == length ? COMPLETE : "PUT", LOSE_ANSWER);
             final boolean isWritten = store.write("a", Content.of(bytes(length)));
 
-            // A server may also say again that it has completed an upload.
+            // A server may also report success for an upload that it has already completed.
             assertTrue(!isWritten || LARGE == length);
             assertArrayEquals(bytes(length), read());
         }
@@ -220,7 +220,7 @@ class UploadTest extends FaultRig
         proxy.plan("GET", error(404, "NoSuchKey"));
         proxy.plan("PUT", (call) ->
         {
-            // Sockets hold some megabytes, whose progress nobody sees.
+            // Socket buffers hold several megabytes, whose progress the client cannot see.
             for (int i = 0; i < 15; i++)
             {
                 call.take(2 << 20);

@@ -110,7 +110,7 @@ class SegmentReaderTest
         }
     }
 
-    /** A few bits of a deflated block mean nothing. */
+    /** Not every change is refused, because a few bits of a deflated block are unused. */
     @Test
     void shouldDeliverOnlyOriginalEntriesAfterAnyCorruption() throws IOException
     {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Only how long it takes at least is looked at: a busy machine makes anything slower. */
+/** Only lower bounds on the time are checked, because a busy machine can be arbitrarily slow. */
 class RateLimiterTest
 {
     private static final int RATE = 1_000_000;

@@ -66,7 +66,7 @@ class BatchTest
         assertTrue(batch.isEmpty());
     }
 
-    /** The store would pass the command over, and never answer. */
+    /** The store would skip the command, and never respond. */
     @Test
     void shouldRejectInvalidTtl()
     {

@@ -65,7 +65,7 @@ class PendingCommandsTest implements LogAppender
     @Override
     public void poll(final Listener listener)
     {
-        // The test tells the outcomes.
+        // The tests deliver the outcomes.
     }
 
     @Override

@@ -17,7 +17,7 @@ class RangeTest
 {
     private static final byte[] BYTES = { 0, 1, -2, -1 };
 
-    /** All up to that length, and the empty one. */
+    /** Returns all keys up to that length, including the empty key. */
     private static List<byte[]> keys(final int lengthMax)
     {
         final List<byte[]> keys = new ArrayList<>();

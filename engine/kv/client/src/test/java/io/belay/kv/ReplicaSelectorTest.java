@@ -145,7 +145,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         heard.add("applied " + txid);
     }
 
-    /** Answers the node of the chosen copy, once all that is on its way has come. */
+    /** Advances the clock, delivers all messages, and returns the node of the selected replica. */
     private String after(final long ms)
     {
         nowNs += ms * MS;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of the agents of a node when one of them fails. */
+/** What happens to a node's agents when one of them fails. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AgentThreadsTest
 {
@@ -80,7 +80,7 @@ class AgentThreadsTest
         assertEquals(1, failing.ends.get());
     }
 
-    /** For whoever wants to unmap what it works with. */
+    /** Memory that an agent uses must not be unmapped during its duty cycle. */
     @Test
     void shouldReportWhetherAgentIsInDutyCycle()
     {
@@ -156,7 +156,7 @@ class AgentThreadsTest
                     }
                     catch (final InterruptedException ex)
                     {
-                        failures.add(ex); // It would close the file that is being written.
+                        failures.add(ex); // An interrupt would close the file being written.
                     }
                 }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
 
-/** An owner that takes what has come in its stream, a hundred at a time; each look at the clock takes a microsecond. */
+/** The fake owner polls up to 100 appends per duty cycle. Each read of the clock takes a microsecond. */
 class GroupCommitAgentTest
 {
     private static final long GATHER_NS = 500_000;
@@ -145,7 +145,7 @@ class GroupCommitAgentTest
         assertTrue(nowNs - secondNs < GroupCommitAgent.REFILL_NS, "one at a time is the rule by now");
     }
 
-    /** On few cores they wait for the one that the owner has. */
+    /** With few CPUs, the clients may be waiting for the owner's. */
     @Test
     void shouldYieldToClientsWhileBatchRefills() throws Exception
     {
@@ -180,7 +180,7 @@ class GroupCommitAgentTest
         assertEquals(2, work(1));
     }
 
-    /** Appends that come by themselves are there after each time slice. */
+    /** With open-loop clients, new appends are waiting after every time slice. */
     @Test
     void shouldNotYieldAgainAfterLosingTimeSlice() throws Exception
     {

@@ -42,7 +42,7 @@ class HostLookupTest
         }
     }
 
-    /** The errors of a closed node are kept nowhere. */
+    /** A closed node has no error log. */
     @Test
     void shouldReportNothingAfterClose() throws InterruptedException
     {
@@ -58,7 +58,7 @@ class HostLookupTest
         host.markNeeded();
         service.countDown();
         done.await();
-        host.close(); // Waits for what the other thread may be saying.
+        host.close(); // Waits for any report in progress on the other thread.
         assertEquals(List.of(), errors);
     }
 

@@ -23,13 +23,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an agent meets, and what it means for the node. */
+/** How the errors of agents are classified as failures of the node. */
 class NodeFailureHandlerTest
 {
     @TempDir
     private Path directory;
 
-    /** Its thread may not be run for seconds on a busy machine, which was taken for a defect of the agent. */
+    /** On a busy machine, Aeron's thread may not run for seconds. The closed stream must not count as a bug in the agent. */
     @Test
     void shouldTreatClosedStreamAsDriverLossBeforeAeronReportsIt() throws InterruptedException
     {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For how long a process was not run, by the beats of its agents. */
+/** How long a process was paused, as derived from the heartbeats of its agents. */
 class AgentHeartbeatsTest
 {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);

@@ -72,7 +72,7 @@ class NodeMarkFileTest
     @Test
     void shouldConsiderNodeAliveOnlyWhileJournalIsLocked() throws Exception
     {
-        // Whatever the clocks say of when its process began.
+        // The start time of the process plays no part.
         NodeMarkFile.create(directory, 1, "alpha", 11, directory.resolve("aeron").toString(), 1_000_000_000_000L).close();
         assertFalse(isMarkOfALivingNode(), "another process has been given the pid of a node that died");
         try (WriterLock lock = WriterLock.hold(directory))
@@ -83,7 +83,7 @@ class NodeMarkFileTest
         }
     }
 
-    /** Of no other mark does the status say for how long it is silent. */
+    /** The status reports a silence only for a node that is alive. */
     private boolean isMarkOfALivingNode()
     {
         return NodeStatus.read(directory).silentMs() > 0;

@@ -153,7 +153,7 @@ class RequestParserTest
         FuzzRun.of("Redis requests", 20_000, this::fuzz);
     }
 
-    /** Returns whether the damage has caused an error. */
+    /** Returns whether the corruption has caused an error. */
     private boolean fuzz(final Random random)
     {
         final StringBuilder input = new StringBuilder();

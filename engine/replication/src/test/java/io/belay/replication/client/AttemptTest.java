@@ -10,7 +10,7 @@ import io.belay.sbe.client.MessageHeaderEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What each version of the client says of the attempts that it sends. */
+/** How each release of the client marks first attempts and retries. */
 class AttemptTest
 {
     private static final long SEND_TIME_NS = 4711;

@@ -14,9 +14,7 @@ import io.belay.sbe.client.RefusalCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Several processes with one client id: the one that opened the market last and has appended goes on there.
- */
+/** Several processes use one client id. The last one to open the market fences the others once it has appended. */
 class ClientIncarnationsTest
 {
     private final TestCluster cluster = new TestCluster(2);
@@ -60,7 +58,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1:a", "2:b"), TestCluster.frames(cluster.betaJournal));
     }
 
-    /** Paused before its first append, it must not take the place of the process that took its own. */
+    /** A process that was paused before its first append must not replace its successor. */
     @Test
     void shouldFenceEarlierIncarnationThatHasNotAppendedYet()
     {
@@ -96,7 +94,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1 DURABLE", "2 REFUSED CLIENT_REPLACED", "3 DURABLE"), cluster.outcomes);
     }
 
-    /** The owner that gave the earlier number has died, and no entry tells of it. */
+    /** The owner that assigned the earlier incarnation has died, and no entry records it. */
     @Test
     void shouldAssignHigherIncarnationAfterOwnerRestart()
     {
@@ -126,7 +124,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1 DURABLE", "2 DURABLE"), cluster.outcomes);
     }
 
-    /** The process has given it up as UNKNOWN, and must not find it behind what it has appended since. */
+    /** The process has reported the append as UNKNOWN, so it must not be stored after the process's later appends. */
     @Test
     void shouldRefuseLateAppendFromEarlierSessionOfSameProcess()
     {
@@ -144,7 +142,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1 DURABLE", "2 REFUSED CLIENT_REPLACED", "3 DURABLE"), cluster.outcomes);
     }
 
-    /** Who only looks costs no entry, and needs no second disk. */
+    /** Opening a market writes no entry, so it needs no standby. */
     @Test
     void shouldOpenMarketWhileStandbyIsDown()
     {
@@ -158,7 +156,7 @@ class ClientIncarnationsTest
         assertEquals(before, lastPosition());
     }
 
-    /** A number that it gave before would be lower than the one in the history that it is about to take back. */
+    /** An incarnation assigned before the owner has recovered its log could be lower than one in that log. */
     @Test
     void shouldNotFenceLaterIncarnationAfterOwnerLosesDisk()
     {
@@ -182,7 +180,7 @@ class ClientIncarnationsTest
             List.of("1 DURABLE", "2 DURABLE", "3 DURABLE", "4 REFUSED CLIENT_REPLACED"), cluster.outcomes);
     }
 
-    /** Equal bytes under a sequence that an earlier process has used: answered as sent again, the new event would be lost. */
+    /** The same bytes under a sequence that an earlier process has used. If treated as a retry, the new event would be lost. */
     @Test
     void shouldNotMistakeNewAppendForRetry()
     {
@@ -194,7 +192,7 @@ class ClientIncarnationsTest
         cluster.appendAs(2, "x");
         cluster.append("c");
         cluster.run(10);
-        cluster.retry(1, "a"); // Its own, which is not there.
+        cluster.retry(1, "a"); // A retry of its own append, which was not stored.
         cluster.run(10);
 
         assertEquals(
@@ -204,8 +202,8 @@ class ClientIncarnationsTest
     }
 
     /**
-     * Its first attempt died with the node, and a late append of an earlier process has taken the sequence since, with equal
-     * bytes. Answered for that one, it would be lost.
+     * The first attempt was lost with the node. A late append of an earlier process has since used the sequence, with the same
+     * bytes. If the retry got that append's outcome, its own event would be lost.
      */
     @Test
     void shouldNotMatchInDoubtAppendWithThatOfEarlierProcess()
@@ -229,7 +227,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1:first", "2:a"), TestCluster.frames(cluster.alphaJournal));
     }
 
-    /** So it can find out what became of that: it says so by minding no order. */
+    /** This lets a process resolve its predecessor's append. It marks such a retry by not requesting ordering. */
     @Test
     void shouldDeduplicateExplicitRetryOfAppendByEarlierProcess()
     {
@@ -267,7 +265,7 @@ class ClientIncarnationsTest
         cluster.runUntilLive();
     }
 
-    /** Another owner gave it one, and this one a higher one with its first append, before it heard of either. */
+    /** Two owners have each assigned the process an incarnation, the second at its first append, before it learned of either. */
     @Test
     void shouldNotFenceProcessThatWasAssignedTwoIncarnations()
     {
@@ -289,7 +287,7 @@ class ClientIncarnationsTest
         assertEquals(RefusalCode.NONE, cluster.marketCode);
     }
 
-    /** A dead process opened the market before it was live, and its append comes when its successor has appended. */
+    /** A process opened the market before it was live, and died. Its append arrives after its successor's. */
     @Test
     void shouldNotLetLateAppendOfDeadProcessFenceItsSuccessor()
     {
@@ -314,7 +312,7 @@ class ClientIncarnationsTest
         assertEquals(List.of("1 DURABLE", "2 REFUSED CLIENT_REPLACED", "3 DURABLE"), cluster.outcomes);
     }
 
-    /** What it has sent before it hears its number must not replace it. */
+    /** Appends that a process sends before it learns its incarnation must not fence it. */
     @Test
     void shouldAssignSameIncarnationOnRepeatedRequests()
     {
@@ -359,7 +357,7 @@ class ClientIncarnationsTest
 
         assertEquals(List.of(), cluster.outcomes.stream().filter((outcome) -> !outcome.endsWith("DURABLE")).toList());
 
-        // What was forgotten is not new, whatever its client says.
+        // An evicted append is never treated as new, whatever its client claims.
         cluster.outcomes.clear();
         cluster.isNewClient = false;
         cluster.clientId = 5;

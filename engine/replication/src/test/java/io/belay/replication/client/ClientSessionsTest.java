@@ -40,7 +40,7 @@ class ClientSessionsTest
         assertTrue(refused(RefusalCode.UNKNOWN_MARKET).isInOrder(MARKET, 0));
     }
 
-    /** The driver is lost, and an agent that has noticed nothing yet is closed. */
+    /** The driver is lost, and the agent is closed before it has noticed. */
     @Test
     void shouldNotSendSessionClosedOnClosedStream()
     {

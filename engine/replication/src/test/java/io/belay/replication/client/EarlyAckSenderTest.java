@@ -7,7 +7,7 @@ import io.belay.replication.Pipe;
 import org.agrona.collections.MutableInteger;
 import org.junit.jupiter.api.Test;
 
-/** For how long the replicas of a market are asked to say what they hold. */
+/** For how long a market's replicas are asked to send early acknowledgements. */
 class EarlyAckSenderTest
 {
     private final EarlyAckSender words = new EarlyAckSender(77, null, null);

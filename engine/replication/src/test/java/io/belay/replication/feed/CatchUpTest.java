@@ -17,7 +17,7 @@ import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** How a standby is brought up from the owner's own journal, whatever else stands in that. */
+/** How a standby catches up from the owner's journal, which may also contain unrelated entries. */
 class CatchUpTest
 {
     private final TestCluster cluster = new TestCluster(2);
@@ -72,7 +72,7 @@ class CatchUpTest
         assertEquals(1, TestCluster.frames(cluster.betaJournal).size());
     }
 
-    /** The nodes were given shorter terms since; other markets go on. */
+    /** The term length was reduced after the entry was written. Other markets are not affected. */
     @Test
     void shouldReportSettingToRaiseWhenEntryIsTooLongForCatchUp()
     {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What an owner that has lost its journal takes back, and what it does not. The standby sends the start of the first
- * epoch, that it was established, and two frames; the test hands them over.
+ * Which entries an owner accepts while it recovers its lost journal. The standby sends an EpochStart, an EpochEstablished and two
+ * frames, and the test delivers them.
  */
 class TailFetcherTest
 {
@@ -47,7 +47,7 @@ class TailFetcherTest
     void shouldRejectEntryAfterGap()
     {
         hand(tail.get(START));
-        hand(tail.get(FIRST_FRAME)); // Its epoch and its txid follow, its position does not.
+        hand(tail.get(FIRST_FRAME)); // The epoch and txid are right, but the position leaves a gap.
         assertEquals(1, cluster.view.position());
 
         hand(tail.get(ESTABLISHED));
@@ -138,7 +138,7 @@ class TailFetcherTest
         cluster.owner.doWork();
     }
 
-    /** Lets the nodes talk until the standby sends entries, and holds those back. */
+    /** Runs until the standby sends entries, and intercepts them. */
     private List<byte[]> takeTail()
     {
         final List<byte[]> taken = new ArrayList<>();

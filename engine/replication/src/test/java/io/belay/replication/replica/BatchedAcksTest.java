@@ -15,7 +15,7 @@ import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.WalFrameAckDecoder;
 import org.junit.jupiter.api.Test;
 
-/** A thousand markets whose entries one sync made durable need no thousand messages; but an owner has to read that. */
+/** After one fsync, the acks of many markets share a message, if the owner supports that. */
 class BatchedAcksTest
 {
     private static final long OWNER = 7001;

@@ -21,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a replica's history goes on behind a snapshot, and when it does not. */
+/** When a replica accepts a snapshot as the base of its history. */
 class ReplicaBaseTest
 {
     private final TestReplica replica = new TestReplica();

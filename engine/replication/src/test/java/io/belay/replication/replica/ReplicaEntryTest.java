@@ -20,7 +20,7 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does not take, believe or acknowledge. */
+/** The entries that a replica must reject or leave unacknowledged. */
 class ReplicaEntryTest
 {
     private final TestReplica replica = new TestReplica();

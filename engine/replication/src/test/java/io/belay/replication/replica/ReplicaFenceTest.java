@@ -21,7 +21,7 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 import org.junit.jupiter.api.Test;
 
-/** Whom a replica does not follow, and what it does not give up for a new session. */
+/** The owners that a replica must not follow, and the entries that it must keep in a new session. */
 class ReplicaFenceTest
 {
     private final TestReplica replica = new TestReplica();
@@ -104,7 +104,7 @@ class ReplicaFenceTest
         assertEquals(2, replica.market.history.lastPosition());
     }
 
-    /** Its first epoch is not among those that one message states. */
+    /** The owner's first epoch is too old to be included in the message's chain. */
     @Test
     void shouldRejectOwnerOfAnotherClusterAtAnyEpoch()
     {
@@ -226,7 +226,7 @@ class ReplicaFenceTest
         assertFalse(replica.errors.isEmpty());
     }
 
-    /** An owner has opened a session again before the sync of what the last one brought: what it heard is not kept. */
+    /** The owner opens a new session before the last entries are fsynced. The fsync fails, so the reported position is wrong. */
     @Test
     void shouldRefuseWhenFsyncFailsForEntriesReportedToNewSession()
     {

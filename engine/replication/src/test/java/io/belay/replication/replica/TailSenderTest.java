@@ -19,7 +19,7 @@ import io.belay.journal.MemoryJournal;
 import io.belay.replication.log.ReplicationException;
 import org.junit.jupiter.api.Test;
 
-/** What a standby gives back to an owner whose journal has lost it, and to whom it gives nothing. */
+/** What a standby sends to an owner that has lost entries, and which requests it rejects. */
 class TailSenderTest
 {
     private static final long THIRD_SESSION = 102;
@@ -166,7 +166,7 @@ class TailSenderTest
         assertTrue(replica.errors.get(0).getMessage().contains("retention has deleted it"), replica.errors::toString);
     }
 
-    /** Its answer may be lost with a stream that ends: then the owner would ask for ever. */
+    /** The response may be lost when a stream ends, and the owner would then repeat its request forever. */
     @Test
     void shouldRepeatRefusalOnRepeatedRequest()
     {
@@ -188,7 +188,7 @@ class TailSenderTest
         replica.core.flush();
     }
 
-    /** The owner has asked, and nothing could be sent yet. */
+    /** Delivers a request while the output is back pressured. */
     private void askWithoutRoom(final long fromPosition)
     {
         replica.recordedOutput.isBlocked = true;

@@ -21,7 +21,7 @@ import io.belay.sbe.wal.TailRequestEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** An owner hears of every message of its that a replica could not read, or not do anything with; the replica lives on. */
+/** A replica reports each malformed or unusable message to its owner, and keeps running. */
 class WalAdapterTest
 {
     private final TestReplica replica = new TestReplica();

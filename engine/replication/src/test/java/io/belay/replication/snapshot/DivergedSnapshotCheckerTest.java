@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A snapshot as of txid 10, and what the own journal holds instead of the frames before it, or as well.
+ * Checks a snapshot as of txid 10 against local journals that share its history or have diverged from it.
  * <pre>
  *   position   1      2            3   4   ...  12
  *              start  established  1   2   ...  10
@@ -82,7 +82,7 @@ class DivergedSnapshotCheckerTest
         }
     }
 
-    /** As the journal's agent does. */
+    /** Publishes the local history, as the journal agent does. */
     private void know()
     {
         final EpochChain copy = new EpochChain();

@@ -20,7 +20,7 @@ import io.belay.replication.log.SharedMarketStates;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the snapshots' thread finds out about a market of which a client stores a snapshot. */
+/** The lookups that the snapshot thread makes when a client stores a snapshot. */
 class OwnedSnapshotMarketsTest
 {
     private static final long MARKET = 77;
@@ -65,7 +65,7 @@ class OwnedSnapshotMarketsTest
         assertEquals(SnapshotException.Reason.GONE, refusal.reason());
     }
 
-    /** It is the client's to know, and the node goes on. */
+    /** The error goes to the client, and the node keeps running. */
     @Test
     void shouldReportLookupFailureInCorruptFile()
     {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a node asks the other one for a snapshot, and what it does with each answer. */
+/** When a node requests a snapshot from the other replica, and how it handles each response. */
 class SnapshotReplicatorTest
 {
     private static final long MARKET = 77;
@@ -49,7 +49,7 @@ class SnapshotReplicatorTest
     @TempDir
     private Path directory;
 
-    /** Writes down what is asked. */
+    /** Records the requests. */
     private final class Asked implements SnapshotOutput
     {
         @Override
@@ -206,7 +206,7 @@ class SnapshotReplicatorTest
         assertEquals(List.of(), errors);
     }
 
-    /** The other node offers one that is stored here already, as far as this node knows. */
+    /** The other node offers a snapshot that this node believes it already has. */
     @Test
     void shouldReportPersistentlyMissingSnapshot() throws IOException
     {

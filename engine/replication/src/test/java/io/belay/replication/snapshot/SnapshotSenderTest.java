@@ -96,7 +96,7 @@ class SnapshotSenderTest
         assertEquals(ResponseCode.OK, askAnew(501, 0, null).code());
     }
 
-    /** A released node would take it for a snapshot of an application, and {@code restore} would give nothing in its place. */
+    /** An older release would mistake the head for an application snapshot, and {@code restore} would then write no data. */
     @Test
     void shouldSendOnlyHeaderToCapableRequesterThatLacksNoFrame()
     {

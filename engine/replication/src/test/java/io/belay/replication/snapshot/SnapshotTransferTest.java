@@ -19,7 +19,7 @@ import io.belay.transfer.FetchState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sender and receiver against each other, and everything that can happen on the way. */
+/** Runs a sender and a receiver together, with faults injected between them. */
 class SnapshotTransferTest
 {
     private static final long MARKET_ID = TestSnapshots.MARKET_ID;
@@ -149,7 +149,7 @@ class SnapshotTransferTest
             case 2 -> message[random.nextInt(message.length)] ^= (byte)(1 << random.nextInt(8));
             default ->
             {
-                // It arrives.
+                // No fault.
             }
         }
     }
@@ -255,7 +255,7 @@ class SnapshotTransferTest
         }
 
         assertTrue(nodes.receiver.receivedLength() > 10_000);
-        nodes.sender.close(); // Whoever sends it keeps it: only a new life of the source forgets it.
+        nodes.sender.close(); // A sender keeps its snapshot open, so only a restart of the source releases it.
         nodes.startSource();
         nodes.toAsker.messages.clear();
         final long before = nodes.toAsker.offeredBytes;

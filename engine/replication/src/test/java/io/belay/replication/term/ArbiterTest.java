@@ -15,7 +15,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** A market that either node goes on with alone, when an arbiter lets it. */
+/** A market that either node may run degraded if an arbiter permits it. */
 class ArbiterTest
 {
     private static final String BTC = "BTC-USD";
@@ -25,7 +25,7 @@ class ArbiterTest
     private final TestNode alpha = nodes.node(TestNodes.ALPHA);
     private final TestNode beta = nodes.node(TestNodes.BETA);
 
-    /** The first one that asks has the right until it gives it back. */
+    /** Grants the permit to the first requester, until it is released. */
     private final class FirstCome implements Arbiter
     {
         private long thinkingNs;
@@ -108,7 +108,7 @@ class ArbiterTest
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
     }
 
-    /** The owner is given up after half a second, and not later since somebody else has to be asked. */
+    /** The failover comes after half a second. Asking the arbiter must not add to that. */
     @Test
     void shouldRequestPermissionBeforeFailoverTimeoutExpires()
     {

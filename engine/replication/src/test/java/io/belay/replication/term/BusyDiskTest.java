@@ -11,7 +11,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** A node starts whose disk is busy, as with thousands of markets. */
+/** A node that starts while its disk is busy, as it is with thousands of markets. */
 class BusyDiskTest
 {
     private static final String BTC = "BTC-USD";
@@ -22,7 +22,7 @@ class BusyDiskTest
     private final TestNode alpha = nodes.node(TestNodes.ALPHA);
     private final TestNode beta = nodes.node(TestNodes.BETA);
 
-    /** How many terms it takes until the market lives, when the journal waits for its disk for 1.5 s each time. */
+    /** Returns the number of terms until the market is live, if each fsync takes 1.5 s. */
     private int termsOfAStart(final TestNode node)
     {
         final int before = node.history(BTC).chain().size();

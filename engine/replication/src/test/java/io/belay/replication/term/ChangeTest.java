@@ -19,7 +19,7 @@ import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** What operators change with three nodes: who stands by, who owns, and what ends when somebody is silent. */
+/** Operator commands that change the owner or standby among three nodes, including when a node does not respond. */
 class ChangeTest
 {
     private static final String BTC = "BTC-USD";
@@ -51,7 +51,7 @@ class ChangeTest
         assertAnswer("DONE W=2", alpha.client.answers.get(0));
     }
 
-    /** What the newest EpochStart says of the operator, to whoever reads the journal later. */
+    /** Returns the operator's confirmations that the newest EpochStart records. */
     private static String saidByOperator(final TestNode node)
     {
         final EpochStartDecoder start = new EpochStartDecoder();
@@ -88,7 +88,7 @@ class ChangeTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
     }
 
-    /** It is repeated in the answer, for which even a small stream has room. */
+    /** The response quotes the name, and must still fit into a small stream. */
     @Test
     void shouldRespondToCommandWithOversizedNodeName()
     {
@@ -121,7 +121,7 @@ class ChangeTest
         assertEquals(List.of("1:a"), beta.frames(BTC));
     }
 
-    /** The standby has accepted that it is released, and the owner's own journal has not kept that it was asked. */
+    /** The standby has accepted its release, but the owner's journal has failed to store the request. */
     @Test
     void shouldContinueWithOldStandbyWhenLocalDiskFillsDuringRelease()
     {
@@ -137,7 +137,7 @@ class ChangeTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
     }
 
-    /** As before, but the standby comes with a new disk, which no epoch names, and is filled and released at once. */
+    /** As above, but the standby has a new disk that no epoch names. It is resynchronised and released in one step. */
     @Test
     void shouldContinueWithOldStandbyWhenItsDiskWasAlsoReplaced()
     {
@@ -154,7 +154,7 @@ class ChangeTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"), nodes::toString);
     }
 
-    /** Both disks have kept the start of the epoch in which the standby is released, and only that one's its end. */
+    /** Both replicas have stored the start of the epoch that releases the standby, but only the standby has stored its end. */
     @Test
     void shouldContinueWithOldStandbyWhenOnlyItPersistedItsRelease()
     {
@@ -207,7 +207,7 @@ class ChangeTest
         assertEquals("lossAccepted=F vouched=T", saidByOperator(alpha));
     }
 
-    /** A node that kept the market before holds what both of its disks have lost since. */
+    /** A former replica has entries that both current replicas have since lost. */
     @Test
     void shouldRefuseForcedPromotionWhenAnotherNodeHasMoreEntries()
     {
@@ -259,7 +259,7 @@ class ChangeTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
     }
 
-    /** The owner is slow, and another node says that it passes the market on. */
+    /** The owner is slow, and a third node claims to hand over the market. */
     @Test
     void shouldRejectHandoverFromNodeOtherThanRequestedOne()
     {
@@ -284,7 +284,7 @@ class ChangeTest
         return owner.append(BTC, "a");
     }
 
-    /** A hand-over is taken back while the other node, which stood still, takes it after all. */
+    /** A hand-over is cancelled while its target is paused. The target then resumes and accepts it. */
     @Test
     void shouldStampAboveTheCeilingOfAnOwnerThatItDidNotStepDownFor()
     {
@@ -366,7 +366,7 @@ class ChangeTest
         return beta.client.answers.get(count);
     }
 
-    /** Its own definition of the market, and who owned it when it was started, are out of date. */
+    /** Both the node's configuration and the owner that it knew at startup are out of date. */
     @Test
     void shouldReportCurrentReplicaSetInRefusal()
     {
@@ -393,7 +393,7 @@ class ChangeTest
     @Test
     void shouldNotLetOtherMarketsWaitForOneThatIsBeingHandedOver()
     {
-        beta.kill(); // Silent, but not known to be: the hand-over waits for what is in flight.
+        beta.kill(); // Not detected yet, so the hand-over waits for the appends in flight.
         alpha.client.append(BTC, "a");
         nodes.step();
         alpha.client.command(Command.HANDOVER, MarketId.of(BTC), "beta", false, false);

@@ -14,7 +14,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** A standby goes on without an operator when its owner has fallen silent. */
+/** A standby takes over automatically when its owner stops responding. */
 class FailoverCandidateTest
 {
     private static final String BTC = "BTC-USD";
@@ -82,7 +82,7 @@ class FailoverCandidateTest
         assertEquals(List.of(), beta.errors);
     }
 
-    /** Its heartbeats come by way of the own journal. */
+    /** The owner's heartbeats arrive through the local journal agent. */
     @Test
     void shouldNotDeclareResponsiveOwnerDeadWhileLocalJournalWaitsForDisk()
     {
@@ -114,7 +114,7 @@ class FailoverCandidateTest
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
     }
 
-    /** The one that has come back is the heir now. */
+    /** The restarted node becomes the failover candidate. */
     @Test
     void shouldFailOverRepeatedlyAsNodesDie()
     {
@@ -136,7 +136,7 @@ class FailoverCandidateTest
         assertEquals(List.of("1:a", "2:x0", "3:x1", "4:x2", "5:x3"), heir.frames(BTC));
     }
 
-    /** Both live, and do not hear each other. */
+    /** Both nodes are alive, but partitioned. */
     @Test
     void shouldNotLetTwoOwnersAcknowledge()
     {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An owner whose disk is full leaves its markets to the node that has room. */
+/** An owner whose disk is full leaves its markets to the node that has free space. */
 class FullDiskTest
 {
     private static final String BTC = "BTC-USD";
@@ -36,7 +36,7 @@ class FullDiskTest
         nodes.pass(TestNodes.SECOND_NS);
     }
 
-    /** One disk alone is not enough there, whichever it is. */
+    /** Neither node may run this market degraded. */
     @Test
     void shouldKeepOwnershipOfMarketThatRequiresBothReplicas()
     {

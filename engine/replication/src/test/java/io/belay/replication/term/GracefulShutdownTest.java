@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node is told to stop, and the other one goes on without it before it has ended. */
+/** A node shuts down gracefully, and the other node takes over before it exits. */
 class GracefulShutdownTest
 {
     private static final String BTC = "BTC-USD";
@@ -50,7 +50,7 @@ class GracefulShutdownTest
         nodes.pass(TestNodes.SECOND_NS);
     }
 
-    /** Answers how long it took. */
+    /** Shuts down a node, and returns how long that took. */
     private long leave(final TestNode node)
     {
         final long startNs = nodes.nowNs;
@@ -85,7 +85,7 @@ class GracefulShutdownTest
         assertTrue(leave(alpha) < TestCluster.HEARTBEAT_NS);
     }
 
-    /** It knows no market of the id 0. */
+    /** An earlier release treats market id 0 as an unknown market. */
     @Test
     void shouldNotWaitForANodeOfAnEarlierVersion()
     {
@@ -112,7 +112,7 @@ class GracefulShutdownTest
         assertTrue(alpha.hasLeft());
     }
 
-    /** Each of them asks the other one to go on, and both end. */
+    /** Each node asks the other to take over, and both exit. */
     @Test
     void shouldStopImmediatelyWhenBothNodesShutDown()
     {
@@ -131,7 +131,7 @@ class GracefulShutdownTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "b"));
     }
 
-    /** With the right of the standby, of the owner, and of whom a group lets, which is not there. */
+    /** The standby may run degraded, or the owner may, or that is up to coordinators, which are unreachable. */
     @ParameterizedTest
     @CsvSource({"0, 500", "1500, 0", "500, 500"})
     void shouldOnlyPauseAppendsAndRestorePlacementAfterRestart(final long degradeAfterMs, final long failoverAfterMs)
@@ -156,7 +156,7 @@ class GracefulShutdownTest
         assertEquals(alpha.frames(BTC), beta.frames(BTC));
     }
 
-    /** An operator has the last word. */
+    /** An operator's decision overrides failback. */
     @Test
     void shouldNotFailBackMarketThatOperatorMoved()
     {
@@ -173,7 +173,7 @@ class GracefulShutdownTest
         assertEquals("DURABLE W=2", beta.append(BTC, "b"));
     }
 
-    /** With thousands of markets the first ones are well before the last ones are back. */
+    /** With thousands of markets, the first are healthy before the last have failed back. */
     @Test
     void shouldFailBackEvenIfPeerRestartsFirst()
     {
@@ -189,7 +189,7 @@ class GracefulShutdownTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "b"));
     }
 
-    /** It was a death then, and what the heir has is its own. */
+    /** That counts as a crash, after which there is no failback. */
     @Test
     void shouldNotFailBackMarketThatWasNotHandedOver()
     {
@@ -206,7 +206,7 @@ class GracefulShutdownTest
         assertEquals("DURABLE W=2", beta.append(BTC, "b"));
     }
 
-    /** Its coordinator may need seconds to end. */
+    /** The node's coordinator may take seconds to stop. */
     @Test
     void shouldExcludeStoppingNodeFromQuorum()
     {
@@ -218,7 +218,7 @@ class GracefulShutdownTest
         assertEquals("DURABLE W=1", beta.append(BTC, "b"));
     }
 
-    /** It knows itself as the standby that it was. */
+    /** The released node still considers itself the standby. */
     @Test
     void shouldNotWaitForANodeThatWasReleased()
     {
@@ -245,7 +245,7 @@ class GracefulShutdownTest
         nodes.markets.forEach((market) -> assertEquals("DURABLE W=1", beta.append(market.name(), "b")));
     }
 
-    /** Killed at any step of it, whoever is left goes on as after a death, and all comes together again. */
+    /** After a kill at any step of the shutdown, the other node takes over as after a crash, and the pair recovers. */
     @Test
     void shouldSurviveKillAtEachShutdownStep()
     {

@@ -21,7 +21,7 @@ import io.belay.wire.Epoch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A node that follows another one notices when that does not own the market any more, and nobody else does. */
+/** A follower detects that its market no longer has an owner. */
 class MissingOwnerDetectorTest
 {
     private static final long MARKET = 77;
@@ -49,7 +49,7 @@ class MissingOwnerDetectorTest
             TestCluster.BETA, "beta", new EntryPublisher(TestCluster.ALPHA, wal), new WalPublisher(alpha.node, wal), null));
     }
 
-    /** Beta's stream to the own journal stands. */
+    /** Makes the local journal follow beta. */
     private void followBeta(final long... epochs)
     {
         final MarketHistory history = new MarketHistory(MARKET);
@@ -104,7 +104,7 @@ class MissingOwnerDetectorTest
         assertEquals(1, beta.waiting(OwnerHelloDecoder.TEMPLATE_ID));
     }
 
-    /** Of a thousand markets an owner speaks in turn, a few in each heartbeat. */
+    /** An owner with a thousand markets lists only a few in each heartbeat, in turn. */
     @Test
     void shouldNotProbeWhenHeartbeatsRotateThroughManyMarkets()
     {
@@ -145,7 +145,7 @@ class MissingOwnerDetectorTest
         assertEquals(OwnerState.OPENING_OWN, market.state());
     }
 
-    /** Its journal is new, and a node that it does not know says that it owns the market: there is no stream to that one. */
+    /** The journal is new, and an unknown node claims to own the market. There is no stream to that node. */
     @Test
     void shouldNotStartTermWithUnconfiguredNode()
     {

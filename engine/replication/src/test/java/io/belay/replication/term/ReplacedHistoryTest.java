@@ -14,7 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of appends that nobody has answered when the own journal says what it holds. */
+/** What happens to pending appends when the local journal reports its history. */
 class ReplacedHistoryTest
 {
     private static final long MARKET = 77;
@@ -26,7 +26,7 @@ class ReplacedHistoryTest
     private OwnerMarket market;
     private PendingAppends pending;
 
-    /** Two frames lie behind the start of the first epoch, and are awaited. */
+    /** Two pending frames follow the start of the first epoch. */
     @BeforeEach
     void awaitTwoFrames()
     {
@@ -56,7 +56,7 @@ class ReplacedHistoryTest
             entries.start(FIRST, 1, 1), entries.frame(FIRST, 2, 1), entries.frame(FIRST, 3, 2), entries.start(OTHERS, 4, 3)), 1);
 
         assertTrue(pending.isEmpty());
-        pending.add(5, OTHERS, 0, 0, 1); // The next own entry.
+        pending.add(5, OTHERS, 0, 0, 1); // This owner's next entry.
     }
 
     @Test

@@ -14,7 +14,7 @@ import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** A node whose process lives while its disk does not finish: to everybody who decides about it, it is dead. */
+/** A node whose disk has stalled is treated as dead, although its process is running. */
 class StalledDiskTest
 {
     private static final String BTC = "BTC-USD";
@@ -32,7 +32,7 @@ class StalledDiskTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
     }
 
-    /** A shared disk stands still for a moment now and then. */
+    /** A shared disk stalls briefly from time to time. */
     @Test
     void shouldStayTheOwnerWhileItsDiskIsSlow()
     {

@@ -13,7 +13,7 @@ import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A market that went on alone counts its standby again while appends go on. */
+/** A degraded market returns to W=2 while appends continue. */
 class StandbyJoinTest
 {
     private static final String BTC = "BTC-USD";

@@ -10,7 +10,7 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
-/** A standby dies, and a third node is there. */
+/** A standby dies while a third node is available. */
 class StandbyReplacementTest
 {
     private static final String BTC = "BTC-USD";

@@ -121,7 +121,7 @@ class MarketHistoryCheckTest
         accept(entries.tick(50).frame("dead"));
         accept(entries.supersede(2, 1, FIRST_EPOCH));
 
-        // The frames in their place may be older than the dead ones, not older than the live ones.
+        // New frames may have lower timestamps than the superseded ones, but not than the live ones.
         entries.at(entries.position(), 1, FIRST_EPOCH, hlc);
         accept(entries.frame("b"));
         accept(entries.epochStart(2));

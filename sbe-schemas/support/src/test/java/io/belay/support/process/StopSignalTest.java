@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A command that is told to stop while it waits for something that never comes: a disk, a lock, a driver. */
+/** Signals a command that is blocked forever, for example on a disk, a lock or a driver. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StopSignalTest
 {
-    /** What is run in a process of its own. */
+    /** The child process. */
     static final class Stuck
     {
         private Stuck()
@@ -47,7 +47,7 @@ class StopSignalTest
     void shouldTerminateBlockedProcessOnSignal(final String signal, final int exitCode)
         throws IOException, InterruptedException
     {
-        // A shell lets what it starts in the background ignore SIGINT, which all children inherit, and a JVM keeps to.
+        // A shell makes background jobs ignore SIGINT. Their children inherit that, and a JVM does not override it.
         final List<String> command = Jvm.small(Stuck.class);
         command.addAll(0, List.of("env", "--default-signal=INT"));
         final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

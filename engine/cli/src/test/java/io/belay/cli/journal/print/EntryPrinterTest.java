@@ -120,7 +120,7 @@ class EntryPrinterTest
         entries.epochStart(1).frame("BUY");
         assertTime("2026-11-21T09:30:00.000Z", "frame");
 
-        // The clock has reached its ceiling: until there is a higher one, an entry counts on from the one before.
+        // The clock has reached its ceiling. Until that is raised, each timestamp just follows the previous one.
         entries.ceilingLease(WalEntries.START_MS + 60_000);
         assertTime("-", "ceiling");
         entries.clientSession(7, 2);

@@ -40,7 +40,7 @@ class ReplayTest
     private final Taking target = new Taking();
     private TestJournal journal;
 
-    /** Takes frames, refuses as often as it is told to, and fails when it is told to. */
+    /** A target that records frames. A test can make it apply back pressure or fail. */
     private static final class Taking implements ReplayTarget
     {
         private final List<Long> txids = new ArrayList<>();
@@ -79,7 +79,7 @@ class ReplayTest
         @Override
         public void close()
         {
-            // Nothing is held.
+            // There is nothing to release.
         }
     }
 
@@ -195,7 +195,7 @@ class ReplayTest
             journal.append(btc.frame(bytes));
         }
 
-        // One that is superseded, so that each frame is looked up among the dead.
+        // Supersede one frame, so that every frame needs a lookup in the superseded entries.
         journal.append(btc.supersede(1, 1, btc.epoch()));
         final JournalFiles files = files();
         final SupersededEntries dead = dead(files);

@@ -97,7 +97,7 @@ class LmdbStoreTest
         return shard.summary();
     }
 
-    /** What a start finds when the power fails now, and the kernel has written every page. */
+    /** Returns what a restart would find if the power failed now, after the kernel had written back every page. */
     private String afterPowerLoss() throws IOException
     {
         LmdbStore.discard(image);
@@ -259,7 +259,7 @@ class LmdbStoreTest
     {
         String stored = commitAll("a");
         isDiskStuck = true;
-        for (final String value : List.of("b", "c", "d", "e")) // By then LMDB uses pages again.
+        for (final String value : List.of("b", "c", "d", "e")) // By then LMDB reuses pages.
         {
             final String next = commitAll(value);
             writeAll("open");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Tests when the owner's replica of a format 4 store compacts by itself. */
+/** Tests when the owner's replica of a format 4 store compacts automatically. */
 class CompactionScheduleTest
 {
     private static final long HISTORY_MS = TestReplica.HISTORY_MS;

@@ -36,7 +36,7 @@ class PageWriterTest
     private final MemoryStore tables = new MemoryStore();
     private final TestShard shard = new TestShard(tables);
     private final PageWriter writer = new PageWriter(shard.store);
-    /** As long as a message to a client can be. */
+    /** The maximum length of a message to a client. */
     private final UnsafeBuffer out = new UnsafeBuffer(new byte[64 << 10]);
 
     private TestPage page(final KvReadEncoder read)
@@ -84,7 +84,7 @@ class PageWriterTest
         assertThrows(CorruptStoreException.class, () -> page(TestPage.read(ReadKind.SCAN, "o", "")));
         assertThrows(CorruptStoreException.class, () -> shard.apply(new TestCommand().add(OpKind.EXPIRE, "limit", "", 5)));
 
-        final TestShard restarted = new TestShard(tables); // The write that has failed still waits in the other one.
+        final TestShard restarted = new TestShard(tables); // The old instance still buffers the failed write.
         assertThrows(CorruptStoreException.class, () -> restarted.apply(TestCommand.putting("limit", "3000").frame(99, 0)));
     }
 
@@ -131,7 +131,7 @@ class PageWriterTest
         shard.put("k", value);
 
         final StringBuilder parts = new StringBuilder(page(TestPage.read(ReadKind.SCAN, "", "")).items().get(0).getValue());
-        for (int i = 0; i < 3; i++) // The last one lies behind its end.
+        for (int i = 0; i < 3; i++) // The last read is past the end of the value.
         {
             parts.append(page(TestPage.read(ReadKind.GET, "k", "").valueOffset(parts.length())).items().get(0).getValue());
         }

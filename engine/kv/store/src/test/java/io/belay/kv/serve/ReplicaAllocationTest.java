@@ -48,7 +48,7 @@ class ReplicaAllocationTest
 
             client.isDecoding = false;
             long least = Long.MAX_VALUE;
-            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile, and fill the pools.
+            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first rounds compile code and fill the pools.
             {
                 client.offerCount = 0;
                 least = Math.min(least, measureRound(replica, client));

@@ -35,7 +35,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** A copy of the least size, which is fed as {@link ReplicaCycle} does and packed anew as {@link ShardRunner} does. */
+/** A replica of the minimum size, which applies frames as {@link ReplicaCycle} does and is repacked as by {@link ShardRunner}. */
 class StoreReplicaDirectoryTest
 {
     private static final StoreConfig CONFIG = new StoreConfig("stock", "stock", 64 << 20, 1, 1);

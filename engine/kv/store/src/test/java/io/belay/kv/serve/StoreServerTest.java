@@ -143,7 +143,7 @@ class StoreServerTest implements StoreServer.Replica
         storeMaintenance.doWork(false);
     }
 
-    /** Answers what the client hears. */
+    /** Runs the server, and returns the messages that the client receives. */
     private List<String> cycle()
     {
         work();
@@ -314,7 +314,7 @@ class StoreServerTest implements StoreServer.Replica
         assertEquals(List.of(), afterTick());
 
         shard.put("a", "2");
-        assertEquals(List.of(), get(ReadMode.CURRENT, 0)); // Asked again, it keeps its tick.
+        assertEquals(List.of(), get(ReadMode.CURRENT, 0)); // A repeated request keeps its read barrier.
         assertEquals(List.of("DONE at 3 [a=2]"), afterTick());
         assertEquals(List.of(), ask(TestPage.read(ReadKind.GET, "a", "").mode(ReadMode.CURRENT).ticket(2)));
         assertEquals(List.of("DONE at 4 [a=2]"), afterTick());

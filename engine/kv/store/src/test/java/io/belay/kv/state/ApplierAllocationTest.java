@@ -40,7 +40,7 @@ class ApplierAllocationTest
             final UnsafeBuffer capacity = new UnsafeBuffer(TestCommand.upkeep(UpkeepKind.CAPACITY, 2 << 20));
             applier.apply(1, 1, 1, TestShard.FIRST_HLC, capacity, 0, capacity.capacity());
             long least = Long.MAX_VALUE;
-            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first ones compile.
+            for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first rounds compile code.
             {
                 final long before = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 1; i <= FRAMES; i++)

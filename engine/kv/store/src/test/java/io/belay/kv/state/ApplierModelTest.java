@@ -209,7 +209,7 @@ class ApplierModelTest
             }
         }
 
-        /** Links a command to a predecessor at times, and returns false if that one was never sent. */
+        /** Sometimes links a command to a predecessor. Returns false if that predecessor was never sent. */
         private boolean link(final TestCommand command)
         {
             final int last = commands.size() - 1;

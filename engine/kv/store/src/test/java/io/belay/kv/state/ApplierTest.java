@@ -311,7 +311,7 @@ class ApplierTest
             final TestShard late = new TestShard(new MemoryStore());
             final long capacity = 200_000 + random.nextLong(200_000);
             List.of(early, late).forEach((each) -> each.upkeep(UpkeepKind.CAPACITY, capacity));
-            for (int i = 1; 0 == early.state.compacted(); i++) // Until refusals have made it give up history.
+            for (int i = 1; 0 == early.state.compacted(); i++) // Until refusals have made the store discard history.
             {
                 final int length = List.of(0, 1_960, 2_000, 4_060, 33_000).get(random.nextInt(random.nextInt(5) + 1));
                 final byte[] frame = new TestCommand().add(OpKind.PUT, "k".repeat(1 + random.nextInt(20)),

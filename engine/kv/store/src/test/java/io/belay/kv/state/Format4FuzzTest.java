@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
-/** Applies valid and damaged frames of every kind, with extreme numbers in them. */
+/** Applies valid and corrupted frames of every kind, with extreme numbers in them. */
 class Format4FuzzTest
 {
     private static final long CAPACITY = 1 << 20;

@@ -80,7 +80,7 @@ class Format4SnapshotTest
         }
     }
 
-    /** Snapshots outlive versions, and all replicas must count alike. */
+    /** Later releases must read these snapshots, and all replicas must compute the same counts. */
     @Test
     void shouldWriteGoldenBytes() throws NoSuchAlgorithmException
     {

@@ -178,7 +178,7 @@ class StoreStreamTest
         }
     }
 
-    /** Snapshots outlive versions, and all copies must count alike. */
+    /** Later releases must read these snapshots, and all replicas must compute the same counts. */
     @Test
     void shouldWriteGoldenBytes() throws NoSuchAlgorithmException
     {
