@@ -1,6 +1,6 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -17,6 +17,8 @@ import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.runtime.NodeStreams;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;

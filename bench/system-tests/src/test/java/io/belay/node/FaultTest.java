@@ -1,7 +1,7 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -18,6 +18,8 @@ import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.OutcomeKind;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -101,7 +103,7 @@ class FaultTest
         final Market market = client.market(BTC);
         appendDurably(market, buffer);
         final int count = appendMany(market);
-        cluster.stopDriver();
+        cluster.machine().stopDriver();
 
         // Every append has an outcome, and none is invented; then the client says that it is of no more use.
         awaitOutcomes(client);

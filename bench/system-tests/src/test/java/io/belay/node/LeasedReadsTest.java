@@ -1,7 +1,7 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +13,7 @@ import io.belay.client.Outcome;
 import io.belay.fanout.AgentReader;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.NodeFollower;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import io.belay.wake.Sleeper;
 import org.agrona.CloseHelper;

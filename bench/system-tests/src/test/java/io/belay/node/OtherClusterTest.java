@@ -1,7 +1,7 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.client.Outcome;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,7 +1,7 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +17,7 @@ import io.belay.client.Outcome;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReaderException;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;

@@ -1,6 +1,6 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,6 +16,7 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Cluster;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Test;
@@ -34,15 +35,15 @@ class RelaunchTest
     @Test
     void shouldLeaveNothingOfANodeThatHasLostItsDriver()
     {
-        try (Cluster cluster = new Cluster(directory).with("belay.market.w", "1").with("belay.market.standby", ""))
+        try (Cluster cluster = Cluster.withoutDriver(directory).with("belay.market.w", "1").with("belay.market.standby", ""))
         {
             for (int round = 0; round < 2; round++)
             {
-                cluster.startDriver();
+                cluster.machine().startDriver();
                 final RunningNode node = cluster.start(ALPHA);
                 node.awaitLive(BTC);
                 assertTrue(left().stream().anyMatch((name) -> name.contains("belay-owner")), left()::toString);
-                cluster.stopDriver();
+                cluster.machine().stopDriver();
                 Await.until("it is noticed", () -> null != node.failure(), node::err);
                 assertEquals(NodeFailure.Kind.DRIVER_LOST, node.failure().kind(), node.failure()::toString);
                 node.close();
@@ -69,7 +70,7 @@ class RelaunchTest
                 assertTrue(node.err().contains("/journal failed at close, "), refusing::toString);
             }
 
-            cluster.startDriver();
+            cluster.machine().startDriver();
             final NodeRefusedException refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA));
             assertEquals(NodeFailure.Kind.JOURNAL_FAILED, refusal.kind());
             assertEquals("the journal in " + node.directory() +
@@ -95,7 +96,7 @@ class RelaunchTest
             node.close();
             assertFalse(node.err().contains("failed"), node::err);
 
-            cluster.startDriver();
+            cluster.machine().startDriver();
             cluster.start(ALPHA).awaitLive(BTC);
         }
     }
@@ -109,7 +110,7 @@ class RelaunchTest
     private static RunningNode withoutDriver(final Cluster cluster)
     {
         final RunningNode node = cluster.start(ALPHA);
-        cluster.stopDriver();
+        cluster.machine().stopDriver();
         Await.until("it is noticed", () -> null != node.failure(), node::err);
         assertTrue(node.failure().isPassing(), node.failure()::toString);
 

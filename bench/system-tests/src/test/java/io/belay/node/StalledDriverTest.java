@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.aeron.AeronCounters;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.fixture.Cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ class StalledDriverTest
             .dirDeleteOnShutdown(true)
             .performStorageChecks(false) // Java finds no file store in a plain chroot.
             .threadingMode(ThreadingMode.INVOKER);
-        try (MediaDriver driver = MediaDriver.launch(context); Cluster cluster = new Cluster(directory))
+        try (MediaDriver driver = MediaDriver.launch(context); Cluster cluster = Cluster.withoutDriver(directory))
         {
             final AtomicBoolean stop = new AtomicBoolean();
             final Thread invoker = new Thread(() ->

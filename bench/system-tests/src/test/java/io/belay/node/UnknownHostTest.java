@@ -1,7 +1,7 @@
 package io.belay.node;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +13,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NameResolverAgent;
 import io.aeron.driver.ThreadingMode;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,7 @@ class UnknownHostTest
             .threadingMode(ThreadingMode.SHARED)
             .dirDeleteOnShutdown(true)
             .nameResolver(names));
-        cluster = new Cluster(directory).with("aeron.dir", driver.aeronDirectoryName())
+        cluster = Cluster.withoutDriver(directory).with("aeron.dir", driver.aeronDirectoryName())
             .with("belay.markets", "BTC-USD,ETH-USD,SOL-USD")
             .with("belay.market.ETH-USD.standby.lost", "DEGRADE").with("belay.market.ETH-USD.degrade.after", "200ms")
             .with("belay.market.SOL-USD.w", "1").with("belay.market.SOL-USD.standby", "");

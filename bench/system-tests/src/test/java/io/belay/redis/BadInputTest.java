@@ -17,7 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import java.io.BufferedReader;
 import java.io.IOException;

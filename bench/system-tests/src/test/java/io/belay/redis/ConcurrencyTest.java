@@ -1,5 +1,7 @@
 package io.belay.redis;
 
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.change;
 import static io.belay.redis.Gateways.SHARDED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -172,20 +174,35 @@ class ConcurrencyTest
     @Test
     void shouldKeepPipelinesInOrderAndExactWhileShardsAreMergedAndSplit()
     {
-        final BelayStore store = gateways.closeLater(gateways.site().connect(SHARDED));
+        final BelayStore store = gateways.closeLater(gateways.cluster().stores().connect(SHARDED));
+        final AtomicInteger rounds = new AtomicInteger();
+        final AtomicBoolean isOver = new AtomicBoolean();
         final CompletableFuture<Void> changes = CompletableFuture.runAsync(() ->
         {
-            store.shards().execute(store.shards().planner().merge("g".getBytes(UTF_8)), (map) -> { });
-            Site.split(store, "g");
+            // If two rounds end during a change, the second one ran entirely within it.
+            boolean haveOverlapped = false;
+            while (!haveOverlapped && !isOver.get())
+            {
+                final int beforeMerge = rounds.get();
+                change(store, (planner) -> planner.merge(bytes("g")));
+                final int beforeSplit = rounds.get();
+                change(store, (planner) -> planner.split(bytes("g"), null));
+                haveOverlapped = beforeSplit - beforeMerge >= 2 && rounds.get() - beforeSplit >= 2;
+            }
         }, (task) -> new Thread(task).start());
         gateways.closeLater(changes::join);
+        gateways.closeLater(() -> isOver.set(true));
 
         for (int round = 1; !changes.isDone(); round++)
         {
             client.send("SET m 0", "INCR m", "INCR a", "INCR m", "APPEND m 5", "INCR b", "INCR m", "MGET a b m", "GET m");
             client.expectReplies(
                 "+OK", ":1", ":" + round, ":2", ":2", ":" + round, ":26", "*[$" + round + ", $" + round + ", $26]", "$26");
+            rounds.set(round);
         }
+
+        changes.join();
+        client.expect("MGET a b m", "*[$" + rounds + ", $" + rounds + ", $26]");
     }
 
     @Test
@@ -218,7 +235,7 @@ class ConcurrencyTest
     void shouldShowAnAcknowledgedWriteAtAnotherGatewayAndToJavaClients()
     {
         final RespClient other = gateways.connect(second);
-        final BelayStore store = gateways.closeLater(gateways.site().connect(SHARDED));
+        final BelayStore store = gateways.closeLater(gateways.cluster().stores().connect(SHARDED));
         for (int i = 0; i < 60; i++)
         {
             final String key = Character.toString("amx".charAt(i % 3));

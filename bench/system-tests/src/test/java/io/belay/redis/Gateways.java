@@ -1,7 +1,11 @@
 package io.belay.redis;
 
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.change;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.BelayStore;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.transport.Await;
@@ -24,7 +28,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Starts gateways and clients for a test, and closes them after it. All tests of a JVM share one {@link Site} and one gateway for
+ * Starts gateways and clients for a test, and closes them after it. All tests of a JVM share one cluster and one gateway for
  * each of its stores, which are started on first use. Tests that use them must not run in parallel.
  */
 final class Gateways implements BeforeEachCallback, AfterEachCallback
@@ -65,9 +69,9 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
         return rootStore.computeIfAbsent(Shared.class, (key) -> new Shared(), Shared.class);
     }
 
-    Site site()
+    Cluster cluster()
     {
-        return shared().site;
+        return shared().cluster;
     }
 
     /** Returns the shared gateway of a store, after deleting all keys. It also exposes the three markets. */
@@ -86,7 +90,7 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
     /** Returns the settings of the shared gateway of a store. */
     RedisConfig config(final String store)
     {
-        return site().withStreams(site().config(store), TICKS, ORDERS, EMPTY).allowFlush(true);
+        return GatewayConfigs.ofStore(cluster(), store, TICKS, ORDERS, EMPTY).allowFlush(true);
     }
 
     /** Starts a gateway for this test only. */
@@ -135,6 +139,20 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
         return resource;
     }
 
+    /** Configures a cluster whose owner waits a minute for its standby, so that writes pause instead of failing. */
+    static Cluster newCluster(final Path directory, final String... markets)
+    {
+        return Cluster.withDriver(directory)
+            .with("belay.replica.timeout", "60s").with("belay.markets", String.join(",", markets));
+    }
+
+    /** Starts both nodes, and the replicas of the stores on the owner only. */
+    static void startWithStores(final Cluster cluster)
+    {
+        cluster.startNodes().markets().forEach((market) -> cluster.alpha().awaitOwner(market, 2));
+        cluster.stores().serve(ALPHA);
+    }
+
     static void await(final RedisGateway gateway, final RedisStatistic statistic, final long value)
     {
         Await.until(statistic + " is " + value, () -> value == gateway.get(statistic), () -> gateway.get(statistic));
@@ -145,7 +163,7 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
     {
         private final Map<String, RedisGateway> gateways = new HashMap<>();
         private final Path directory;
-        private final Site site;
+        private final Cluster cluster;
 
         Shared()
         {
@@ -158,13 +176,13 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
                 throw new UncheckedIOException(ex);
             }
 
-            site = new Site(directory, TICKS, ORDERS, EMPTY)
-                .withStore(PLAIN, "256m").withStore(SHARDED, "64m", "second", "third").withStore(SMALL, "64m")
-                .startNodes().startStores();
-            try (BelayStore store = site.connect(SHARDED))
+            cluster = newCluster(directory, TICKS, ORDERS, EMPTY)
+                .withStore(PLAIN).with("belay.kv.plain.size", "256m").withStore(SHARDED, "second", "third").withStore(SMALL);
+            startWithStores(cluster);
+            try (BelayStore store = cluster.stores().connect(SHARDED))
             {
-                Site.split(store, "t");
-                Site.split(store, "g");
+                change(store, (planner) -> planner.split(bytes("t"), null));
+                change(store, (planner) -> planner.split(bytes("g"), null));
             }
         }
 
@@ -172,7 +190,7 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
         public void close()
         {
             CloseHelper.closeAll(gateways.values());
-            site.close();
+            cluster.close();
             IoUtil.delete(directory.toFile(), true);
         }
     }

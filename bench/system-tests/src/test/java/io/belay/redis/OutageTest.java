@@ -1,7 +1,7 @@
 package io.belay.redis;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.redis.Gateways.PLAIN;
 import static io.belay.redis.Gateways.TICKS;
 import static io.belay.redis.RespClient.assertError;
@@ -10,7 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.belay.node.JournalContent;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.transport.Await;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class OutageTest
 
     @TempDir
     private static Path directory;
-    private static Site site;
+    private static Cluster cluster;
 
     @RegisterExtension
     final Gateways gateways = new Gateways();
@@ -44,15 +45,16 @@ class OutageTest
     private RedisGateway impatient;
 
     @BeforeAll
-    static void startSite()
+    static void startCluster()
     {
-        site = new Site(directory, TICKS).withStore(PLAIN, "64m").startNodes().startStores();
+        cluster = Gateways.newCluster(directory, TICKS).withStore(PLAIN);
+        Gateways.startWithStores(cluster);
     }
 
     @AfterAll
-    static void stopSite()
+    static void stopCluster()
     {
-        site.close();
+        cluster.close();
     }
 
     @BeforeEach
@@ -69,7 +71,7 @@ class OutageTest
 
     private static RedisConfig config()
     {
-        return site.withStreams(site.config(PLAIN), TICKS);
+        return GatewayConfigs.ofStore(cluster, PLAIN, TICKS);
     }
 
     /** Repeats a command until it succeeds, because a loaded machine may exceed the short timeout. */
@@ -100,7 +102,7 @@ class OutageTest
     @Test
     void shouldAnswerTryagainWhileTheStoreIsStoppedAndRecoverWhenItIsBack()
     {
-        site.stopStores();
+        cluster.stores().stop(ALPHA);
         final RedisGateway late = gateways.start(config().timeout(TIMEOUT));
         final RespClient waiting = sent(patient, "INCR waited", "GET a");
         final long startNs = System.nanoTime();
@@ -116,7 +118,7 @@ class OutageTest
         readers.get(0).expect("PING", "+PONG");
         final List<Reply> outcomes = writers.stream().map(RespClient::readUnlessClosed).toList();
 
-        site.startStores();
+        cluster.stores().serve(ALPHA);
 
         waiting.expectReplies(":1", "$1");
         Stream.of(impatient, late).forEach((gateway) -> assertEquals("1", awaitSuccess(gateway, "GET a").text()));
@@ -139,7 +141,7 @@ class OutageTest
         final String start = awaitSuccess(patient, "XADD ticks * data start").text();
 
         // The owner logs the writes, and then waits a minute for the standby.
-        site.beta.crash();
+        cluster.beta().crash();
         final RespClient counter = sent(impatient, "PING", "INCR unknown", "PING");
         final RespClient transaction = sent(impatient, "MULTI", "INCR queued", "EXEC");
         final RespClient appender = sent(impatient, "XADD ticks * data unknown");
@@ -150,7 +152,7 @@ class OutageTest
         Stream.of(counter, transaction, appender).forEach((client) -> assertNull(client.readUnlessClosed()));
         Gateways.await(impatient, RedisStatistic.UNKNOWN_OUTCOMES, unknownBefore + 3);
 
-        site.beta = site.cluster.start(BETA);
+        cluster.start(BETA);
 
         waiting.expectReplies(":1");
         assertEquals('$', waiting.read().type());
@@ -167,16 +169,16 @@ class OutageTest
         final String start = awaitSuccess(patient, "XADD ticks * data start").text();
         final RespClient reader = sent(patient, "XREAD BLOCK 0 STREAMS ticks " + start);
         Gateways.await(patient, RedisStatistic.BLOCKED_CONNECTIONS, 1);
-        site.beta.crash();
+        cluster.beta().crash();
         final RespClient counter = sent(patient, "INCR driver", "GET driver");
         final RespClient appender = sent(patient, "XADD ticks * data driver");
-        Await.until("the owner has logged the frame", () -> JournalContent.of(site.alpha.directory()).frames(TICKS).stream()
+        Await.until("the owner has logged the frame", () -> JournalContent.of(cluster.alpha().directory()).frames(TICKS).stream()
             .anyMatch((frame) -> "driver".equals(new String(frame.bytes(), US_ASCII))));
 
-        site.stopStores();
-        site.alpha.crash();
-        site.cluster.restartDriver();
-        site.startNodes().startStores();
+        cluster.stores().stop(ALPHA);
+        cluster.alpha().crash();
+        cluster.machine().restartDriver();
+        Gateways.startWithStores(cluster);
 
         counter.expectReplies(":1", "$1");
         final List<String> ids = List.of(appender.read().text());
@@ -191,16 +193,16 @@ class OutageTest
         final RespClient reader = sent(patient, "XREAD BLOCK 0 STREAMS ticks " + start);
         Gateways.await(patient, RedisStatistic.BLOCKED_CONNECTIONS, 1);
 
-        site.alpha.crash();
+        cluster.alpha().crash();
         final RespClient counter = sent(patient, "INCR restarted", "INCR restarted");
         final RespClient appender = sent(patient, "XADD ticks * data restarted");
-        site.alpha = site.cluster.start(ALPHA);
+        cluster.start(ALPHA);
 
         counter.expectReplies(":1", ":2");
         final List<String> ids = List.of(appender.read().text());
         assertEquals(ids, StreamsTest.ids(reader.read().item(0).item(1)));
         assertEquals(ids, StreamsTest.ids(reader.run("XRANGE ticks (" + start + " +")));
-        site.alpha.awaitOwner(TICKS, 2);
-        site.alpha.awaitOwner(PLAIN, 2);
+        cluster.alpha().awaitOwner(TICKS, 2);
+        cluster.alpha().awaitOwner(PLAIN, 2);
     }
 }

@@ -1,6 +1,6 @@
 package io.belay.redis;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.redis.Gateways.TICKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -26,13 +26,15 @@ class RemoteStreamsTest
 
     private RedisConfig withoutNode()
     {
-        return gateways.site().withStreams(gateways.site().config(), TICKS).reader(() -> gateways.site().readerContext("absent"));
+        return GatewayConfigs.ofStreams(gateways.cluster(),
+            TICKS).reader(() -> gateways.cluster().machine().readerContext().node("absent"));
     }
 
     private String serve()
     {
         final FrameServer server = gateways.closeLater(
-            FrameServer.launch(gateways.site().readerContext(ALPHA), "127.0.0.1:0", Throwable::printStackTrace));
+            FrameServer.launch(gateways.cluster().machine().readerContext().node(ALPHA), "127.0.0.1:0",
+                Throwable::printStackTrace));
         final AtomicBoolean isStopping = new AtomicBoolean();
         final Thread thread = new Thread(() -> server.run(isStopping::get));
         thread.start();

@@ -5,7 +5,8 @@ import static io.belay.redis.StreamsTest.ids;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.belay.node.JournalContent;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.transport.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,10 +29,10 @@ class StreamRetentionTest
     @Test
     void shouldReportIdDeletedByRetentionAndNeverSkipFrames()
     {
-        final Site site = gateways.closeLater(new Site(directory, TICKS));
-        site.cluster.with("belay.journal.retention.bytes", "4m");
-        site.startNodes();
-        final RespClient client = gateways.connect(gateways.start(site.withStreams(site.config(), TICKS)));
+        final Cluster cluster = gateways.closeLater(Gateways.newCluster(directory, TICKS));
+        cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.startNodes();
+        final RespClient client = gateways.connect(gateways.start(GatewayConfigs.ofStreams(cluster, TICKS)));
         final List<String> ids = new ArrayList<>(List.of(client.run("XADD ticks * data first").text()));
         assertEquals(ids, ids(client.run("XREAD STREAMS ticks 0").item(0).item(1)));
 
@@ -43,8 +44,8 @@ class StreamRetentionTest
 
         // A file holds four frames, and retention keeps the last complete file and the current one.
         Await.until("retention has deleted all that is due",
-            () -> JournalContent.of(site.alpha.directory()).frames(TICKS).size() <= 6);
-        final RespClient fresh = gateways.connect(gateways.start(site.withStreams(site.config(), TICKS)));
+            () -> JournalContent.of(cluster.alpha().directory()).frames(TICKS).size() <= 6);
+        final RespClient fresh = gateways.connect(gateways.start(GatewayConfigs.ofStreams(cluster, TICKS)));
         for (final RespClient reader : List.of(fresh, client))
         {
             reader.expectError("XREAD STREAMS ticks 0", "ERR", "retention");

@@ -1,7 +1,7 @@
 package io.belay.redis;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.redis.Gateways.EMPTY;
 import static io.belay.redis.Gateways.ORDERS;
 import static io.belay.redis.Gateways.TICKS;
@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
 import io.belay.fanout.BelayReader;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,14 +38,14 @@ class StreamsTest
     @RegisterExtension
     final Gateways gateways = new Gateways();
 
-    private Site site;
+    private Cluster cluster;
     private RedisGateway gateway;
     private RespClient client;
 
     @BeforeEach
     void connect()
     {
-        site = gateways.site();
+        cluster = gateways.cluster();
         gateway = gateways.emptied(Gateways.PLAIN);
         client = gateways.connect(gateway);
     }
@@ -105,7 +105,8 @@ class StreamsTest
         }
 
         final Map<String, String> frames = new LinkedHashMap<>();
-        final BelayReader reader = gateways.closeLater(BelayReader.connect(site.readerContext(BETA).markets(ORDERS)));
+        final BelayReader reader =
+            gateways.closeLater(BelayReader.connect(cluster.machine().readerContext().node(BETA).markets(ORDERS)));
         Await.until("the standby delivers the frames", () ->
         {
             reader.poll((frame) ->
@@ -126,7 +127,7 @@ class StreamsTest
     @Test
     void shouldReadTheFramesOfJavaClientsAsSoonAsTheyAreAcknowledged()
     {
-        final BelayClient java = gateways.closeLater(BelayClient.connect(site.cluster.context(ALPHA)));
+        final BelayClient java = gateways.closeLater(BelayClient.connect(cluster.context(ALPHA)));
         String last = add(TICKS, "first");
         final long length = client.run("XLEN ticks").number();
         for (int i = 1; i <= 30; i++)
@@ -268,7 +269,8 @@ class StreamsTest
     void shouldResumeAtAnotherGatewayWithoutAGapOrADuplicate()
     {
         final RespClient ofStandby = gateways.connect(gateways.start(
-            site.config().readableMarkets(Set.of(TICKS)).reader(() -> site.readerContext(BETA))));
+            GatewayConfigs.ofStreams(cluster).readableMarkets(Set.of(TICKS)).reader(() ->
+                cluster.machine().readerContext().node(BETA))));
         final List<RespClient> readers = List.of(ofStandby, gateways.connect(gateway));
         final List<String> read = new ArrayList<>(List.of(add(TICKS, "start")));
         final List<String> added = new ArrayList<>(read);
@@ -331,7 +333,8 @@ class StreamsTest
     void shouldExposeOnlyTheConfiguredMarketsAndOnlyInTheConfiguredDirection()
     {
         final RespClient limited = gateways.connect(gateways.start(
-            site.config().readableMarkets(Set.of(EMPTY)).writableMarkets(Set.of(TICKS), () -> site.cluster.context(ALPHA))));
+            GatewayConfigs.ofStreams(cluster).readableMarkets(Set.of(EMPTY)).writableMarkets(Set.of(TICKS),
+                () -> cluster.context(ALPHA))));
 
         limited.expect("XLEN empty", ":0");
         assertFalse(limited.run("XADD ticks * data 1").isError());

@@ -15,6 +15,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Child;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +11,8 @@ import java.util.stream.Stream;
 
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
@@ -56,8 +55,7 @@ abstract class ArbitratedPair
 
     void startCoordinator()
     {
-        coordinator = Cluster.coordinator(
-            GroupMembers.parse(cluster.get("belay.coordination.members")), "c1", directory.resolve("c1"));
+        coordinator = cluster.coordinators().start("c1");
     }
 
     void append(final String node, final int w)

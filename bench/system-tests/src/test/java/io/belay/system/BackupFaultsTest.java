@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.PublishedFileObjects;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.journal.Sha256;
 import io.belay.node.RunningNode;
 import io.belay.node.config.FilesKeys;
@@ -48,27 +50,27 @@ class BackupFaultsTest
     @TempDir
     private Path directory;
     private Path cold;
-    private Site site;
+    private Cluster cluster;
 
     @BeforeEach
     void prepare() throws IOException
     {
         cold = Files.createDirectory(directory.resolve("cold"));
-        site = new Site(directory);
-        site.cluster.with(FilesKeys.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
+        cluster = Cluster.withDriver(directory).withFiles()
+            .with(FilesKeys.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
     }
 
     @AfterEach
     void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private RecoveryPoint point(final String market)
     {
         try
         {
-            final ColdTierStatus status = ColdTierStatus.read(site.cluster.directoryOf(ALPHA));
+            final ColdTierStatus status = ColdTierStatus.read(cluster.directoryOf(ALPHA));
 
             return null == status ? RecoveryPoint.unknown("") : status.markets().getOrDefault(market, RecoveryPoint.unknown(""));
         }
@@ -80,7 +82,7 @@ class BackupFaultsTest
 
     private void awaitPoint(final String market, final Predicate<RecoveryPoint> condition)
     {
-        Await.until("the recovery point of " + market, () -> condition.test(point(market)), () -> point(market) + site.said());
+        Await.until("the recovery point of " + market, () -> condition.test(point(market)), () -> point(market) + cluster.log());
     }
 
     private void awaitStored(final String market, final long txid)
@@ -92,7 +94,7 @@ class BackupFaultsTest
     {
         Await.until("a deep check passes",
             () -> check("--deep").out().matches("(?s).*lastTxid=" + txid + " .*broken=0 .*gaps=0 corrupt=0 .*"),
-            () -> check("--deep") + site.said());
+            () -> check("--deep") + cluster.log());
     }
 
     private CommandRun check(final String... options)
@@ -118,9 +120,9 @@ class BackupFaultsTest
     {
         expect(2, "no cold tier is configured: use --from", belay("files", "check"));
         expect(6, "contains no market", check());
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        awaitStored(BTC, site.append(ALPHA, 100, 100));
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 100, 100));
         awaitStored(QUIET, 0);
         process.terminate();
         expect(0, "ok BTC-USD firstTxid=1 lastTxid=100 ", check("--deep"));
@@ -143,9 +145,9 @@ class BackupFaultsTest
     @Test
     void shouldHaveARecoveryPointWithoutWaitingForTheFirstInterval()
     {
-        site.cluster.with("belay.files.cold.interval", "1h");
-        site.startNodes();
-        site.runFiles(ALPHA);
+        cluster.with("belay.files.cold.interval", "1h");
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
 
         awaitStored(BTC, 0);
     }
@@ -153,9 +155,9 @@ class BackupFaultsTest
     @Test
     void shouldUploadAgainWhatIsLostOrTruncated() throws IOException
     {
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        final long last = site.append(ALPHA, 70_000, 10);
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        final long last = cluster.market(BTC).append(ALPHA, 70_000, 10);
         awaitStored(BTC, last);
 
         Files.delete(first(".segment"));
@@ -171,20 +173,20 @@ class BackupFaultsTest
         awaitSound(last);
         process.kill();
         Files.write(first(".rest"), new byte[0]);
-        site.runFiles(ALPHA);
-        awaitSound(site.append(ALPHA, 1, 10));
+        cluster.files().start(ALPHA);
+        awaitSound(cluster.market(BTC).append(ALPHA, 1, 10));
     }
 
     @Test
     void shouldRememberACorruptObjectOverARestartAndNoticeThatItWasRestored() throws IOException
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
-        site.startNodes();
-        final Child first = site.runFiles(ALPHA);
-        site.append(ALPHA, 3 * 65_536, 10);
-        final long last = site.append(ALPHA, 16, LARGE);
+        cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
+        cluster.startNodes();
+        final Child first = cluster.files().start(ALPHA);
+        cluster.market(BTC).append(ALPHA, 3 * 65_536, 10);
+        final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
         awaitStored(BTC, last);
-        site.awaitRetired(site.alpha, 2 * 65_536);
+        cluster.market(BTC).awaitRetired(ALPHA, 2 * 65_536);
         final Path middle;
         try (Stream<Path> files = Files.list(folder(BTC)))
         {
@@ -199,9 +201,9 @@ class BackupFaultsTest
         awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state() && point.reason().contains("lacks the entries"));
         first.terminate();
 
-        Files.delete(site.cluster.directoryOf(ALPHA).resolve(ColdTierStatus.FILE));
+        Files.delete(cluster.directoryOf(ALPHA).resolve(ColdTierStatus.FILE));
         Files.write(middle, new byte[good.length]); // So the listing will not show when it is restored.
-        site.runFiles(ALPHA);
+        cluster.files().start(ALPHA);
         awaitPoint(BTC, (point) -> RecoveryPoint.State.UNKNOWN != point.state());
         assertEquals(RecoveryPoint.State.BROKEN, point(BTC).state());
 
@@ -213,14 +215,14 @@ class BackupFaultsTest
     void shouldUploadOtherMarketsWhileOneFailsAndSaySoAtShutdown() throws IOException
     {
         Files.writeString(folder(QUIET), "a file where the market's folder belongs");
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK != point.state() && point.pendingSinceMs() > 0);
 
         process.terminate();
         assertTrue(process.output().contains("stopped before all entries were known to be uploaded: 'QUIET'"), process::output);
-        site.runFiles(ALPHA).awaitLine("belay: cold tier: market 'QUIET' cannot be uploaded");
+        cluster.files().start(ALPHA).awaitLine("belay: cold tier: market 'QUIET' cannot be uploaded");
         Files.delete(folder(QUIET));
         awaitStored(QUIET, 0);
     }
@@ -228,35 +230,35 @@ class BackupFaultsTest
     @Test
     void shouldKeepWhatWasReadButNotStoredAndAllBeforeTheFirstStart()
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
-        site.startNodes();
-        final long early = site.append(ALPHA, 16, LARGE);
-        final Child first = site.runFiles(ALPHA);
+        cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
+        cluster.startNodes();
+        final long early = cluster.market(BTC).append(ALPHA, 16, LARGE);
+        final Child first = cluster.files().start(ALPHA);
         awaitStored(BTC, early);
         first.terminate();
 
-        final long last = site.append(ALPHA, 16, LARGE);
-        final Child idle = site.runFiles(ALPHA, "-Dbelay.files.cold.interval=1h");
+        final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
+        final Child idle = cluster.files().start(ALPHA, "-Dbelay.files.cold.interval=1h");
         awaitPoint(BTC, (point) -> point.pendingSinceMs() > 0);
         Await.until("status counts unstored frames as lag",
-            () -> belay("status", site.alpha.directory()).out().matches("(?s).*files-alpha +live +16 [^\\n]*M\\n.*"),
-            () -> belay("status", site.alpha.directory()).out());
+            () -> belay("status", cluster.alpha().directory()).out().matches("(?s).*files-alpha +live +16 [^\\n]*M\\n.*"),
+            () -> belay("status", cluster.alpha().directory()).out());
         idle.kill();
 
-        site.runFiles(ALPHA);
+        cluster.files().start(ALPHA);
         awaitStored(BTC, last);
-        site.awaitRetired(site.alpha, 4);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
         expect(0, "ok BTC-USD firstTxid=1 ", check());
     }
 
     @Test
     void shouldNotCallTheFilesMarketBackedUpWhileItsFilesAreNot() throws IOException
     {
-        site.cluster.with(FilesKeys.MARKET, QUIET);
+        cluster.with(FilesKeys.MARKET, QUIET);
         final Path obstacle = Files.writeString(cold.resolve("announced"), "a file where their folder belongs");
-        site.startNodes();
-        site.runFiles(ALPHA);
-        expect(0, "", site.files(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08")));
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        expect(0, "", cluster.files().command(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08")));
         awaitPoint(QUIET, (point) -> point.txid() > 0);
         assertEquals(RecoveryPoint.State.UNKNOWN, point(QUIET).state());
 
@@ -268,17 +270,17 @@ class BackupFaultsTest
     @Test
     void shouldFindAnAnnouncedFileThatIsMissingOrTruncatedButNotOneThatWasRemoved() throws IOException
     {
-        site.cluster.with(FilesKeys.MARKET, QUIET);
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        expect(0, "", site.files(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08"),
+        cluster.with(FilesKeys.MARKET, QUIET);
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        expect(0, "", cluster.files().command(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08"),
             Files.writeString(directory.resolve("old"), "0.9"), Files.createFile(directory.resolve("empty"))));
-        expect(0, "files=3 ", site.files(ALPHA, "pull"));
-        expect(0, "", site.files(ALPHA, "rm", "old"));
+        expect(0, "files=3 ", cluster.files().command(ALPHA, "pull"));
+        expect(0, "", cluster.files().command(ALPHA, "rm", "old"));
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK == point.state() && 4 == point.txid() && 0 == point.pendingSinceMs());
         awaitStored(BTC, 0);
         process.terminate();
-        expect(2, "is not running here", site.files(ALPHA, "rm", "other"));
+        expect(2, "is not running here", cluster.files().command(ALPHA, "rm", "other"));
         final String setting = "-D" + FilesKeys.MARKET + "=" + QUIET;
         Files.deleteIfExists(announcedObject("0.9"));
         expect(0, "missingFiles=0", check(setting));
@@ -304,26 +306,27 @@ class BackupFaultsTest
     @Test
     void shouldKeepARehearsalOnBothNodesOutOfProductionsPlaceAndLetItUseItsOwn() throws IOException
     {
-        site.startNodes();
-        site.runFiles(ALPHA);
-        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
         awaitStored(QUIET, 0);
-        try (Site drill = new Site(Files.createDirectory(directory.resolve("drill"))))
+        try (Cluster drill = Cluster.withDriver(Files.createDirectory(directory.resolve("drill"))).withFiles())
         {
-            drill.cluster.with(FilesKeys.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
-            expect(0, "", belay("rebuild", drill.cluster.directoryOf(ALPHA), "--from", cold, "--rehearsal", "--node-id", 1));
+            drill.with(FilesKeys.COLD, cold.toString()).with("belay.markets", BTC + "," + QUIET);
+            expect(0, "", belay("rebuild", drill.directoryOf(ALPHA), "--from", cold, "--rehearsal", "--node-id", 1));
             drill.startNodes();
-            assertEquals(60, drill.append(ALPHA, 50, 100));
+            assertEquals(60, drill.market(BTC).append(ALPHA, 50, 100));
             for (final String node : List.of(ALPHA, BETA))
             {
-                drill.runFiles(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal").terminate();
+                drill.files().start(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal")
+                    .terminate();
             }
 
-            awaitStored(BTC, site.append(ALPHA, 5, 100));
+            awaitStored(BTC, cluster.market(BTC).append(ALPHA, 5, 100));
             expect(0, "ok BTC-USD firstTxid=1 lastTxid=15 ", check("--deep"));
 
             cold = Files.createDirectory(directory.resolve("own"));
-            drill.runFiles(ALPHA, "-Dbelay.files.cold=" + cold);
+            drill.files().start(ALPHA, "-Dbelay.files.cold=" + cold);
             awaitSound(60);
         }
     }
@@ -331,22 +334,22 @@ class BackupFaultsTest
     @Test
     void shouldNotReportAConflictBesideAStandbyThatIsFilledAfterARecovery() throws IOException
     {
-        site.startNodes();
-        site.runFiles(ALPHA);
-        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
         awaitStored(QUIET, 0);
-        site.burn();
-        expect(0, "", belay("rebuild", site.cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
-        site.beta = site.cluster.start(BETA);
-        final Child standby = site.runFiles(BETA);
-        Await.until("the empty standby's process reads", () -> isReadToEnd(site.beta));
+        cluster.destroySite();
+        expect(0, "", belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
+        cluster.start(BETA);
+        final Child standby = cluster.files().start(BETA);
+        Await.until("the empty standby's process reads", () -> isReadToEnd(cluster.beta()));
 
         // A standby's readers do not get the start of the forced epoch before a frame follows it.
         final long objects = objectCount();
-        site.alpha = site.cluster.start(ALPHA);
-        site.alpha.awaitOwner(BTC, 2);
-        final Child owner = site.runFiles(ALPHA);
-        Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(site.beta));
+        cluster.start(ALPHA);
+        cluster.alpha().awaitOwner(BTC, 2);
+        final Child owner = cluster.files().start(ALPHA);
+        Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(cluster.beta()));
         owner.terminate();
         Files.delete(first(".origin"));
 
@@ -367,13 +370,13 @@ class BackupFaultsTest
     @Test
     void shouldKeepTheLastRecoveryPointDuringAnOutageAndCountOnlyNewFramesAsPending() throws IOException
     {
-        site.startNodes();
-        site.runFiles(ALPHA);
-        awaitStored(BTC, site.append(ALPHA, 10, 100));
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
         awaitStored(QUIET, 0);
 
         Files.move(cold, directory.resolve("unmounted"));
-        site.append(ALPHA, 1, 100);
+        cluster.market(BTC).append(ALPHA, 1, 100);
         awaitPoint(BTC, (point) -> RecoveryPoint.State.UNKNOWN == point.state() && point.pendingSinceMs() > 0 &&
             System.currentTimeMillis() - point.pendingSinceMs() > 8_000); // So the uploader has stopped reading for a while.
 
@@ -385,15 +388,15 @@ class BackupFaultsTest
     @Test
     void shouldReportAMarketWhoseBeginningWasDeletedBeforeTheColdTierBegan()
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m");
-        site.startNodes();
-        final long last = site.append(ALPHA, 16, LARGE);
-        site.awaitRetired(site.alpha, 4);
+        cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.startNodes();
+        final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
 
-        site.runFiles(ALPHA).awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt");
+        cluster.files().start(ALPHA).awaitLine("belay: cold tier: WARNING market 'BTC-USD' cannot be rebuilt");
         awaitPoint(BTC, (point) -> RecoveryPoint.State.BROKEN == point.state());
         expect(1, "store a snapshot of this market", check());
-        site.snapshot(last);
+        cluster.market(BTC).snapshot(ALPHA, last);
         awaitStored(BTC, last);
     }
 }

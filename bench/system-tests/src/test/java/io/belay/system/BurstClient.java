@@ -9,7 +9,8 @@ import java.util.Map;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.node.Machines;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.StoreCalls;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Appends numbered orders in bursts, across changes of owner, and records the txid that each was given. */
@@ -32,7 +33,7 @@ final class BurstClient implements AutoCloseable
         this.name = name;
         this.acknowledged = acknowledged;
         client = BelayClient.connect(context.resendBufferLength(1 << 20).outcomeHandler(this::onOutcome)
-            .connectTimeoutNs(Machines.TIMEOUT_NS).outcomeTimeoutNs(Machines.TIMEOUT_NS));
+            .connectTimeoutNs(Cluster.TIMEOUT_NS).outcomeTimeoutNs(Cluster.TIMEOUT_NS));
         market = client.market(Release.BTC);
     }
 
@@ -58,7 +59,7 @@ final class BurstClient implements AutoCloseable
         drain();
         for (int i = 0; i < BURST; i++)
         {
-            final UnsafeBuffer order = new UnsafeBuffer(KvSite.bytes(order(sequence++)));
+            final UnsafeBuffer order = new UnsafeBuffer(StoreCalls.bytes(order(sequence++)));
             while (Market.TRY_LATER == market.append(order, 0, order.capacity()))
             {
                 client.await(WAIT_NS);

@@ -1,11 +1,11 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,7 +23,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.files.s3.S3Proxy;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
@@ -45,28 +47,28 @@ class ColdTierTest
     private Path directory;
     private Path cold;
     private Path copy;
-    private Site site;
+    private Cluster cluster;
 
     @BeforeEach
     void prepare() throws IOException
     {
         cold = Files.createDirectory(directory.resolve("cold"));
         copy = directory.resolve("copy");
-        site = new Site(directory);
-        site.cluster.with(FilesKeys.COLD, cold.toString());
+        cluster = Cluster.withDriver(directory).withFiles()
+            .with(FilesKeys.COLD, cold.toString());
     }
 
     @AfterEach
     void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private void awaitPlan(final Object from, final String words)
     {
         final Supplier<CommandRun> plan =
-            () -> belay("rebuild", copy, "--from", from, "--dry-run", "--config", site.cluster.file(ALPHA));
-        Await.until("the plan has " + words, () -> plan.get().out().contains(words), () -> plan.get() + site.said());
+            () -> belay("rebuild", copy, "--from", from, "--dry-run", "--config", cluster.file(ALPHA));
+        Await.until("the plan has " + words, () -> plan.get().out().contains(words), () -> plan.get() + cluster.log());
     }
 
     private void awaitStored(final Object from, final long txid)
@@ -90,27 +92,28 @@ class ColdTierTest
     @Test
     void shouldRefuseToRunWithoutAPlaceOrAsTheSecondInAFolder()
     {
-        expect(2, "there is nothing to do", site.files(ALPHA, "run", "-Dbelay.files.cold="));
-        expect(2, "did you mean 'belay.files.rate'", site.files(ALPHA, "run", "-Dbelay.files.rat=1m"));
-        expect(2, "a directory or s3://", site.files(ALPHA, "run", "-Dbelay.files.cold=gs://bucket"));
+        expect(2, "there is nothing to do", cluster.files().command(ALPHA, "run", "-Dbelay.files.cold="));
+        expect(2, "did you mean 'belay.files.rate'", cluster.files().command(ALPHA, "run", "-Dbelay.files.rat=1m"));
+        expect(2, "a directory or s3://", cluster.files().command(ALPHA, "run", "-Dbelay.files.cold=gs://bucket"));
         expect(2, "already used by another setting",
-            site.files(ALPHA, "run", "-Dbelay.node.alpha.files=" + site.cluster.get("belay.node.beta.endpoint")));
-        expect(6, "is not a directory: create it, or mount its disk", site.files(ALPHA, "run", "-Dbelay.files.cold=" + copy));
+            cluster.files().command(ALPHA, "run", "-Dbelay.node.alpha.files=" + cluster.get("belay.node.beta.endpoint")));
+        expect(6, "is not a directory: create it, or mount its disk",
+            cluster.files().command(ALPHA, "run", "-Dbelay.files.cold=" + copy));
 
-        site.runFiles(ALPHA).awaitLine("belay: cold tier: retrying after error: node 'alpha' does not use");
-        expect(6, "another 'belay files' process is using", site.files(ALPHA, "run"));
+        cluster.files().start(ALPHA).awaitLine("belay: cold tier: retrying after error: node 'alpha' does not use");
+        expect(6, "another 'belay files' process is using", cluster.files().command(ALPHA, "run"));
     }
 
     @Test
     void shouldRefuseARebuildThatCannotBeAndLeaveNoJournal() throws IOException
     {
         expect(6, "contains no market", belay("rebuild", copy, "--from", cold));
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        awaitStored(cold, site.append(ALPHA, 1_000, 100));
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 1_000, 100));
         assertEquals(143, process.terminate());
 
-        expect(6, "already exists and is not empty", belay("rebuild", site.alpha.directory(), "--from", cold));
+        expect(6, "already exists and is not empty", belay("rebuild", cluster.alpha().directory(), "--from", cold));
         expect(2, "--to must be txid:N", belay("rebuild", copy, "--from", cold, "--to", "17"));
         expect(6, "is after the last txid in the cold tier, 1000",
             belay("rebuild", copy, "--from", cold, "--to", "txid:1001"));
@@ -125,20 +128,20 @@ class ColdTierTest
 
         Files.write(rest, good);
         expect(0, "lastTxid=500 ", belay("rebuild", copy, "--from", cold, "--to", "txid:500"));
-        assertEquals(frames(site.alpha.directory()).subList(0, 500), frames(copy));
+        assertEquals(frames(cluster.alpha().directory()).subList(0, 500), frames(copy));
     }
 
     @Test
     void shouldWriteNothingIntoTheColdTierOfAnotherCluster()
     {
-        site.startNodes();
-        site.runFiles(ALPHA);
-        awaitStored(cold, site.append(ALPHA, 10, 100));
-        site.burn();
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 10, 100));
+        cluster.destroySite();
         final List<Path> before = objects(cold, "");
-        site.startNodes();
+        cluster.startNodes();
 
-        final Child process = site.runFiles(ALPHA);
+        final Child process = cluster.files().start(ALPHA);
 
         assertEquals(6, process.awaitExit());
         assertTrue(process.output().contains("from another cluster"), process::output);
@@ -148,10 +151,10 @@ class ColdTierTest
     @Test
     void shouldFillAStoreThatWasEmptiedAndCutOneMarketOfSeveral() throws IOException
     {
-        site.cluster.with("belay.markets", BTC + ",QUIET");
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        awaitStored(cold, site.append(ALPHA, 100, 100));
+        cluster.with("belay.markets", BTC + ",QUIET");
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 100, 100));
         awaitPlan(cold, "plan QUIET");
         Files.move(cold, directory.resolve("dead disk"));
         Files.createDirectory(cold);
@@ -173,22 +176,22 @@ class ColdTierTest
     void shouldMakeTheSameSegmentAtBothNodesOverHandOverKillAndPromotion() throws IOException
     {
         final Path other = Files.createDirectory(directory.resolve("other"));
-        site.startNodes();
-        site.runFiles(ALPHA);
-        final Child killed = site.runFiles(BETA, "-Dbelay.files.cold=" + other);
-        site.append(ALPHA, 20_000, 40);
-        site.operate("handover", ALPHA, "--to", BETA);
-        awaitStored(other, site.append(BETA, 20_000, 40));
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
+        final Child killed = cluster.files().start(BETA, "-Dbelay.files.cold=" + other);
+        cluster.market(BTC).append(ALPHA, 20_000, 40);
+        cluster.market(BTC).operate("handover", ALPHA, "--to", BETA);
+        awaitStored(other, cluster.market(BTC).append(BETA, 20_000, 40));
         killed.kill();
-        site.beta.crash();
-        site.alpha.awaitState(BTC, "OWNER_SILENT");
-        site.operate("promote", ALPHA);
-        site.append(ALPHA, 10_000, 40);
-        site.beta.close();
-        site.beta = site.cluster.start(BETA);
-        site.runFiles(BETA, "-Dbelay.files.cold=" + other);
-        site.alpha.awaitOwner(BTC, 2);
-        final long last = site.append(ALPHA, 20_000, 40);
+        cluster.beta().crash();
+        cluster.alpha().awaitState(BTC, "OWNER_SILENT");
+        cluster.market(BTC).operate("promote", ALPHA);
+        cluster.market(BTC).append(ALPHA, 10_000, 40);
+        cluster.beta().close();
+        cluster.start(BETA);
+        cluster.files().start(BETA, "-Dbelay.files.cold=" + other);
+        cluster.alpha().awaitOwner(BTC, 2);
+        final long last = cluster.market(BTC).append(ALPHA, 20_000, 40);
 
         awaitStored(cold, last);
         awaitStored(other, last);
@@ -196,7 +199,7 @@ class ColdTierTest
         assertEquals(-1, Files.mismatch(segment, other.resolve(cold.relativize(segment))));
         expect(0, "is only for reading", belay("rebuild", copy, "--from", other));
         expect(0, "", belay("verify", copy));
-        assertEquals(frames(site.beta.directory()), frames(copy));
+        assertEquals(frames(cluster.beta().directory()), frames(copy));
     }
 
     @Test
@@ -209,78 +212,78 @@ class ColdTierTest
                 "aws_secret_access_key=" + s3.environment().get("AWS_SECRET_ACCESS_KEY")));
             Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
             final String bucket = s3.newBucket() + "/site one";
-            site.cluster.with(FilesKeys.COLD, bucket).with("belay.files.s3.endpoint", s3.endpoint().toString())
+            cluster.with(FilesKeys.COLD, bucket).with("belay.files.s3.endpoint", s3.endpoint().toString())
                 .with("belay.files.s3.keys.file", keys.toString());
-            site.startNodes();
-            site.runFiles(ALPHA);
-            site.runFiles(BETA);
-            awaitStored(bucket, site.append(ALPHA, 3_000, 100));
-            final List<JournalContent.Item> before = frames(site.alpha.directory());
-            site.burn();
+            cluster.startNodes();
+            cluster.files().start(ALPHA);
+            cluster.files().start(BETA);
+            awaitStored(bucket, cluster.market(BTC).append(ALPHA, 3_000, 100));
+            final List<JournalContent.Item> before = frames(cluster.alpha().directory());
+            cluster.destroySite();
 
-            final Path config = site.cluster.file(ALPHA);
-            expect(0, "start the node with id 2", belay("rebuild", site.cluster.directoryOf(BETA), "--from", bucket,
+            final Path config = cluster.file(ALPHA);
+            expect(0, "start the node with id 2", belay("rebuild", cluster.directoryOf(BETA), "--from", bucket,
                 "--accept-loss", "--node-id", 2, "--config", config));
-            site.beta = site.cluster.start(BETA);
-            site.beta.awaitOwner(BTC, 1);
-            assertEquals(3_001, site.append(BETA, 1, 100));
-            site.alpha = site.cluster.start(ALPHA);
-            site.beta.awaitOwner(BTC, 2);
-            site.runFiles(ALPHA);
-            awaitStored(bucket, site.append(BETA, 99, 100));
+            cluster.start(BETA);
+            cluster.beta().awaitOwner(BTC, 1);
+            assertEquals(3_001, cluster.market(BTC).append(BETA, 1, 100));
+            cluster.start(ALPHA);
+            cluster.beta().awaitOwner(BTC, 2);
+            cluster.files().start(ALPHA);
+            awaitStored(bucket, cluster.market(BTC).append(BETA, 99, 100));
 
             expect(0, "lastTxid=3100 ", belay("rebuild", copy, "--from", bucket, "--config", config));
             assertEquals(before, frames(copy).subList(0, 3_000));
-            assertEquals(frames(site.alpha.directory()), frames(copy));
+            assertEquals(frames(cluster.alpha().directory()), frames(copy));
         }
     }
 
     @Test
     void shouldNameAGapAndBridgeItWithASnapshotAlsoFromAPeer() throws IOException
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m");
-        site.startNodes();
-        final Child first = site.runFiles(ALPHA);
-        awaitStored(cold, site.append(ALPHA, 2, LARGE));
+        cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.startNodes();
+        final Child first = cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 2, LARGE));
         first.kill();
-        final long last = site.append(ALPHA, 16, LARGE);
-        site.awaitRetired(site.alpha, 4);
-        site.runFiles(ALPHA).awaitLine("belay: cold tier: GAP in market 'BTC-USD'");
+        final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
+        cluster.files().start(ALPHA).awaitLine("belay: cold tier: GAP in market 'BTC-USD'");
         awaitPlan(cold, "with txids 3 to ");
         expect(6, "no snapshot covers them", belay("rebuild", copy, "--from", cold));
 
-        site.snapshot(last);
-        awaitStored(cold, site.append(ALPHA, 1, 100));
-        expect(0, "snapshotTxid=18", belay("rebuild", site.cluster.directoryOf(GAMMA), "--accept-loss",
-            "--from", site.cluster.get("belay.node.alpha.files"), "--config", site.cluster.file(ALPHA)));
-        site.burn();
-        Files.move(site.cluster.directoryOf(GAMMA), site.cluster.directoryOf(ALPHA));
-        site.startNodes();
+        cluster.market(BTC).snapshot(ALPHA, last);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 1, 100));
+        expect(0, "snapshotTxid=18", belay("rebuild", cluster.directoryOf(GAMMA), "--accept-loss",
+            "--from", cluster.get("belay.node.alpha.files"), "--config", cluster.file(ALPHA)));
+        cluster.destroySite();
+        Files.move(cluster.directoryOf(GAMMA), cluster.directoryOf(ALPHA));
+        cluster.startNodes();
 
-        assertEquals(20, site.append(ALPHA, 1, 100));
-        expect(0, "txid=18", belay("restore", site.beta.directory(), "--market", BTC, "--out", copy));
+        assertEquals(20, cluster.market(BTC).append(ALPHA, 1, 100));
+        expect(0, "txid=18", belay("restore", cluster.beta().directory(), "--market", BTC, "--out", copy));
         assertEquals("as of 18", Files.readString(copy));
     }
 
     @Test
     void shouldWaitForAStoreThatIsAwayWhileTheNodeKeepsItsFramesAndGiveThemToALateReader() throws IOException
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        awaitStored(cold, site.append(ALPHA, 1, 100));
+        cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 1, 100));
         Files.move(cold, directory.resolve("unmounted"));
-        site.append(ALPHA, 1, 100);
+        cluster.market(BTC).append(ALPHA, 1, 100);
         process.awaitLine("belay: cold tier: retrying after error: " + cold + " is not a directory");
-        final long last = site.append(ALPHA, 16, LARGE);
+        final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
         Await.until("files are kept for it",
-            () -> belay("status", site.alpha.directory()).out().matches("(?s).*files-alpha [^\\n]*M\\n.*"));
+            () -> belay("status", cluster.alpha().directory()).out().matches("(?s).*files-alpha [^\\n]*M\\n.*"));
         Files.move(directory.resolve("unmounted"), cold);
         awaitStored(cold, last);
-        site.awaitRetired(site.alpha, 4);
-        site.append(ALPHA, 2, 100);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
+        cluster.market(BTC).append(ALPHA, 2, 100);
 
-        final CommandRun read = belay("read", "--aeron-dir", site.cluster.aeronDirectory(), "--all", "--archive", cold,
+        final CommandRun read = belay("read", "--aeron-dir", cluster.aeronDirectory(), "--all", "--archive", cold,
             "--limit", 20, "--payload", "none");
 
         assertEquals(IntStream.rangeClosed(1, 20).mapToObj((txid) -> "txid=" + txid).toList(),

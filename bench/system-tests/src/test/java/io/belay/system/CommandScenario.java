@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.belay.driver.SecretFile;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 
@@ -113,7 +114,7 @@ final class CommandScenario implements AutoCloseable
         }
 
         children.forEach(Child::kill);
-        cluster.stopDriver(); // Otherwise status would depend on whether the driver still has the nodes' counters.
+        cluster.machine().stopDriver(); // Otherwise status would depend on whether the driver still has the nodes' counters.
         afterTheNodesHaveDied();
     }
 
@@ -127,7 +128,7 @@ final class CommandScenario implements AutoCloseable
             "coordinator --print-config $config -Dbelay.coordination.member=c1 -Dbelay.coordination.directory=$dir/c1");
         if (has(Release.SECOND))
         {
-            cluster.startCoordinator("c1");
+            cluster.coordinators().start("c1");
             Await.until("a coordinator leads", () -> 0 == run("cluster members" + CONFIG).code());
             query("cluster status" + CONFIG, "cluster members" + CONFIG);
         }

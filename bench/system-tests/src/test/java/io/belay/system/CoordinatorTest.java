@@ -15,7 +15,9 @@ import java.util.stream.Collectors;
 
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Coordinators;
 import io.belay.node.CoordinatorConfig;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -93,12 +95,12 @@ class CoordinatorTest
     @Test
     void shouldShowWhoIsAwayAndWhetherTheOthersDecide() throws Exception
     {
-        final GroupMembers members =
-            GroupMembers.parse(new Cluster(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS));
+        final Coordinators coordinators = Cluster.withoutDriver(directory).withCoordinators(3).coordinators();
+        final GroupMembers members = coordinators.members();
         final Deque<Coordinator> running = new ArrayDeque<>();
         for (final GroupMembers.Member member : members.all())
         {
-            running.add(Cluster.coordinator(members, member.name(), directory.resolve(member.name())));
+            running.add(coordinators.start(member.name()));
         }
 
         closeables.addAll(running);
@@ -153,7 +155,7 @@ class CoordinatorTest
     @Test
     void shouldSayThatItWaitsForOthersAndWhenItTakesPart()
     {
-        final String members = new Cluster(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS);
+        final String members = Cluster.withoutDriver(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS);
         final Child first = coordinator(members, "c1").awaitLine("belay: this coordinator is waiting for a quorum");
         final Child second = coordinator(members, "c2");
         first.awaitLine("belay: this coordinator has joined a quorum");

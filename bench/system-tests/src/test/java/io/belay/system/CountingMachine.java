@@ -5,7 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.runner.Command;
 import io.belay.runner.Replica;
 import io.belay.runner.Role;

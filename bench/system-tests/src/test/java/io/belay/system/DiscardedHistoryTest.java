@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +16,7 @@ import io.belay.client.BelayClient;
 import io.belay.client.Change;
 import io.belay.client.Outcome;
 import io.belay.client.SnapshotOutcome;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;

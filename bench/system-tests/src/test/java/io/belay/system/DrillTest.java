@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Machines.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.driver.DriverConfig;
-import io.belay.node.Machines;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,28 +29,29 @@ class DrillTest
 {
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
     private RunningNode alpha;
     private RunningNode beta;
 
     @BeforeEach
     void start()
     {
-        machines = new Machines(directory, DriverConfig.embedded());
-        alpha = machines.start(ALPHA);
-        beta = machines.start(BETA);
+        cluster = Cluster.onMachines(directory);
+        alpha = cluster.start(ALPHA);
+        beta = cluster.start(BETA);
         alpha.awaitOwner(BTC, 2);
     }
 
     @AfterEach
     void stop()
     {
-        machines.close();
+        cluster.close();
     }
 
     private String[] drill(final String machine, final String... more)
     {
-        return Stream.concat(Stream.of("drill", "failover", "--aeron-dir", machines.driver(machine)), Stream.of(more))
+        return Stream.concat(Stream.of("drill", "failover", "--aeron-dir", cluster.machine(machine).aeronDirectory()),
+            Stream.of(more))
             .toArray(String[]::new);
     }
 

@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Machines.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.MayGoAlone;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
@@ -155,7 +155,7 @@ class DryRunTest
     void shouldSayThatTheCoordinatorsDecide()
     {
         cluster.withCoordinators(1).with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "1h");
-        cluster.startCoordinator("c1");
+        cluster.coordinators().start("c1");
         startNodes();
         Await.until("the coordinator knows the pair, and beta knows it", () ->
             "c1".equals(beta.status().coordinators().leader()) &&

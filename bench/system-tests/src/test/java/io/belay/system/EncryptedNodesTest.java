@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -24,11 +24,11 @@ import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.driver.DriverConfig;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Keyring;
-import io.belay.node.Machines;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.NodeStatus;
@@ -54,18 +54,18 @@ class EncryptedNodesTest
     private final String next = SecretFile.newSecret();
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
 
     @BeforeEach
     void prepare()
     {
-        machines = new Machines(directory, DriverConfig.embedded());
+        cluster = Cluster.onMachines(directory);
     }
 
     @AfterEach
     void stop()
     {
-        machines.close();
+        cluster.close();
     }
 
     private static String status(final RunningNode node)
@@ -80,7 +80,7 @@ class EncryptedNodesTest
 
     private void assertRefused(final String words, final String... settings)
     {
-        final NodeRefusedException refusal = assertThrows(NodeRefusedException.class, () -> machines.start(ALPHA, settings));
+        final NodeRefusedException refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA, settings));
 
         assertEquals(6, refusal.kind().exitCode());
         assertTrue(refusal.getMessage().contains(words), refusal::getMessage);
@@ -88,7 +88,8 @@ class EncryptedNodesTest
 
     private String idOf(final String machine)
     {
-        final CommandRun check = CommandRun.of("link", "check", "--secret-file", machines.secretFile(machine).toString());
+        final CommandRun check =
+            CommandRun.of("link", "check", "--secret-file", cluster.machine(machine).secretFile().toString());
 
         return check.out().replaceFirst("(?s).*seals with (\\w+);.*", "$1");
     }
@@ -102,7 +103,7 @@ class EncryptedNodesTest
     @Test
     void shouldNotStartBesideADriverThatStillSendsPlainOrCannotSealItsDatagrams()
     {
-        machines.writeSecrets(ALPHA, "plain", secret);
+        cluster.machine(ALPHA).writeSecrets("plain", secret);
 
         assertRefused("put a secret on the first line", "belay.link", "sealed");
         assertRefused("set it to at most 65440", "belay.wal.mtu", "65472");
@@ -115,7 +116,7 @@ class EncryptedNodesTest
             "belay.coordination.members=c1@127.0.0.1:" + UdpPorts.free(GroupMembers.PORT_COUNT), "belay.coordination.member=c1",
             "belay.coordination.directory=c1"));
         for (final String command : List.of("driver --print-config", "coordinator --print-config", "cluster status --config",
-            "node --print-config " + machines.cluster.file(ALPHA)))
+            "node --print-config " + cluster.file(ALPHA)))
         {
             final CommandRun run = CommandRun.of((command + " " + file).split(" ", -1));
             assertTrue(0 != run.code() && run.err().contains("unknown key 'belay.link.secrets.file'"), run::toString);
@@ -135,26 +136,26 @@ class EncryptedNodesTest
     @Test
     void shouldSayThatTheOtherNodeHasAnotherSecretUntilItHasTheSame()
     {
-        machines.writeSecrets(ALPHA, secret);
-        machines.writeSecrets(BETA, next);
-        final RunningNode alpha = machines.start(ALPHA);
-        final RunningNode beta = machines.start(BETA);
+        cluster.machine(ALPHA).writeSecrets(secret);
+        cluster.machine(BETA).writeSecrets(next);
+        final RunningNode alpha = cluster.start(ALPHA);
+        final RunningNode beta = cluster.start(BETA);
         awaitStatus(alpha, "rejecting datagrams that are encrypted with an unknown secret");
         awaitStatus(beta, "rejecting datagrams that are encrypted with an unknown secret");
         assertTrue(status(alpha).contains("links encrypted with " + idOf(ALPHA) + "  refused: plain 0  foreign "), status(alpha));
         assertNotEquals(idOf(ALPHA), idOf(BETA));
 
-        machines.writeSecrets(BETA, secret);
-        alpha.awaitOwner(Machines.BTC, 2);
+        cluster.machine(BETA).writeSecrets(secret);
+        alpha.awaitOwner(Cluster.BTC, 2);
         assertFalse((status(alpha) + alpha.err()).contains(secret.substring(13, 25)));
     }
 
     @Test
     void shouldSayAtBothNodesThatOnlyOneSeals()
     {
-        machines.writeSecrets(ALPHA, secret);
-        final RunningNode alpha = machines.start(ALPHA);
-        final RunningNode beta = machines.start(BETA, LinkConfig.FILE_KEY, machines.secretFile(ALPHA).toString());
+        cluster.machine(ALPHA).writeSecrets(secret);
+        final RunningNode alpha = cluster.start(ALPHA);
+        final RunningNode beta = cluster.start(BETA, LinkConfig.FILE_KEY, cluster.machine(ALPHA).secretFile().toString());
 
         assertTrue(beta.err().contains("was started without it, and does not encrypt"), beta::err);
         awaitStatus(alpha, "rejecting datagrams that are not encrypted");
@@ -166,13 +167,13 @@ class EncryptedNodesTest
     void shouldWarnOfOpenLinksToOtherMachinesUnlessTheOperatorVouchesForTheNetwork()
     {
         final String[] elsewhere = {"belay.node.beta.clients", "192.0.2.8:20125"};
-        final RunningNode alone = machines.start(ALPHA);
+        final RunningNode alone = cluster.start(ALPHA);
         awaitStatus(alone, "links plaintext, on this machine only");
         alone.close();
-        final RunningNode open = machines.start(ALPHA, elsewhere);
+        final RunningNode open = cluster.start(ALPHA, elsewhere);
         awaitStatus(open, "links plaintext: OPEN TO WHOEVER REACHES THE PORTS");
         open.close();
-        final RunningNode vouched = machines.start(ALPHA, elsewhere[0], elsewhere[1], "belay.link", "network");
+        final RunningNode vouched = cluster.start(ALPHA, elsewhere[0], elsewhere[1], "belay.link", "network");
         awaitStatus(vouched, "links plaintext, on a trusted network");
 
         assertEquals(List.of(false, true, false),
@@ -182,9 +183,9 @@ class EncryptedNodesTest
     @Test
     void shouldStartButWarnWhenSealedLinksAcceptPlaintextOrASecretMayBeGuessed()
     {
-        machines.writeSecrets(ALPHA, "password".repeat(4), "plain");
-        final RunningNode alpha = machines.start(ALPHA, "belay.link", "sealed");
-        final CommandRun check = CommandRun.of("link", "check", machines.secretFile(ALPHA).toString());
+        cluster.machine(ALPHA).writeSecrets("password".repeat(4), "plain");
+        final RunningNode alpha = cluster.start(ALPHA, "belay.link", "sealed");
+        final CommandRun check = CommandRun.of("link", "check", cluster.machine(ALPHA).secretFile().toString());
 
         assertTrue(alpha.err().contains("WARNING belay.link=encrypted (or sealed), but the secret file has the line 'plain'"),
             alpha::err);
@@ -204,43 +205,43 @@ class EncryptedNodesTest
         try (Child child = Child.start(Child.java(Belay.class.getName(), "link", "new", "--role", "read", "--name", "risk")))
         {
             assertEquals(0, child.awaitExit());
-            machines.writeSecrets(ALPHA, child.output());
+            cluster.machine(ALPHA).writeSecrets(child.output());
         }
 
-        assertTrue(new SecretFile(machines.link(ALPHA)).read().toString().endsWith(" (read risk)"));
+        assertTrue(new SecretFile(cluster.machine(ALPHA).link()).read().toString().endsWith(" (read risk)"));
     }
 
     @Test
     void shouldShowABadFileAndSayWhenItsDriverStopsSealing()
     {
-        machines.writeSecrets(ALPHA, secret);
-        final RunningNode alpha = machines.start(ALPHA, "belay.link", "sealed");
+        cluster.machine(ALPHA).writeSecrets(secret);
+        final RunningNode alpha = cluster.start(ALPHA, "belay.link", "sealed");
         final String id = idOf(ALPHA);
 
-        machines.writeSecrets(ALPHA, "short");
+        cluster.machine(ALPHA).writeSecrets("short");
         awaitStatus(alpha, "links SECRET FILE REFUSED (see the driver's log), encrypted with " + id);
-        machines.writeSecrets(ALPHA, "plain");
+        cluster.machine(ALPHA).writeSecrets("plain");
         awaitStatus(alpha, "belay.link=sealed, but the media driver");
     }
 
     @Test
     void shouldRefuseNoAppendWhileSealingIsSwitchedOnAndTheSecretReplaced() throws Exception
     {
-        machines.writeSecrets(ALPHA, "plain");
-        machines.writeSecrets(BETA, "plain");
-        machines.cluster.with("belay.replica.timeout", "5s"); // A loaded machine is no reason to refuse.
+        cluster.machine(ALPHA).writeSecrets("plain");
+        cluster.machine(BETA).writeSecrets("plain");
+        cluster.with("belay.replica.timeout", "5s"); // A loaded machine is no reason to refuse.
         final Map<String, RunningNode> nodes = Map.of(
-            BETA, machines.start(BETA, "belay.driver.embedded", "true"), ALPHA, machines.start(ALPHA));
-        nodes.get(ALPHA).awaitOwner(Machines.BTC, 2);
-        final Market market = machines.opened(BelayClient.connect(machines.clientOn(ALPHA))).market(Machines.BTC);
+            BETA, cluster.start(BETA, "belay.driver.embedded", "true"), ALPHA, cluster.start(ALPHA));
+        nodes.get(ALPHA).awaitOwner(Cluster.BTC, 2);
+        final Market market = cluster.closeLater(BelayClient.connect(cluster.machine(ALPHA).clientContext())).market(Cluster.BTC);
 
         for (final String[] lines : new String[][]{
             {"plain", secret}, {secret, "plain"}, {secret}, {secret, next}, {next, secret}, {next}})
         {
             for (final String machine : List.of(ALPHA, BETA))
             {
-                machines.writeSecrets(machine, lines);
-                final Keyring keyring = new SecretFile(machines.link(machine)).read();
+                cluster.machine(machine).writeSecrets(lines);
+                final Keyring keyring = new SecretFile(cluster.machine(machine).link()).read();
                 Await.until(machine + " " + keyring, () -> appendSome(market) && uses(nodes.get(machine).status(), keyring));
             }
         }
@@ -274,18 +275,18 @@ class EncryptedNodesTest
     @Test
     void shouldAppendAndReadWithTheSecretThatIsSavedOnAMachineWithoutADriver() throws IOException
     {
-        machines.writeSecrets(ALPHA, secret);
+        cluster.machine(ALPHA).writeSecrets(secret);
         final String clients = "127.0.0.1:" + UdpPorts.free();
-        machines.start(ALPHA, "belay.market.w", "1", "belay.market.standby", "none", "belay.node.alpha.clients", clients)
-            .awaitOwner(Machines.BTC, 1);
+        cluster.start(ALPHA, "belay.market.w", "1", "belay.market.standby", "none", "belay.node.alpha.clients", clients)
+            .awaitOwner(Cluster.BTC, 1);
         final Path nowhere = directory.resolve("nowhere");
         Files.write(Files.createDirectory(directory.resolve("belay")).resolve("belay.properties"),
-            List.of("aeron.dir=" + nowhere, LinkConfig.FILE_KEY + "=" + machines.secretFile(ALPHA)));
+            List.of("aeron.dir=" + nowhere, LinkConfig.FILE_KEY + "=" + cluster.machine(ALPHA).secretFile()));
         final Path lines = Files.writeString(directory.resolve("lines"), "hello\n");
 
         for (final String command : List.of(
             "append --market BTC-USD --timeout 60s --to alpha=" + clients + " " + lines,
-            "read --all --limit 1 --from " + machines.serve(ALPHA)))
+            "read --all --limit 1 --from " + cluster.machine(ALPHA).serveReaders()))
         {
             final ProcessBuilder builder = Child.java(Belay.class.getName(), command.split(" ", -1)).redirectErrorStream(true);
             builder.command().add(1, "-Daeron.dir=" + nowhere);
@@ -301,7 +302,7 @@ class EncryptedNodesTest
     @Test
     void shouldMakeASecretThatOthersCannotReadWhateverTheUmask() throws IOException
     {
-        final Path file = Files.createFile(machines.secretFile(ALPHA));
+        final Path file = Files.createFile(cluster.machine(ALPHA).secretFile());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         for (int i = 0; i < 2; i++)
         {
@@ -312,7 +313,7 @@ class EncryptedNodesTest
             }
         }
 
-        assertEquals(2, new SecretFile(machines.link(ALPHA)).read().secrets().size());
+        assertEquals(2, new SecretFile(cluster.machine(ALPHA).link()).read().secrets().size());
     }
 
     /** {@code -Dbelay.test.rounds=50} starts them so often. */
@@ -324,16 +325,16 @@ class EncryptedNodesTest
         final Queue<String> errors = new ConcurrentLinkedQueue<>();
         for (int round = 0; round < Integer.getInteger("belay.test.rounds", 1); round++)
         {
-            try (Machines fresh = new Machines(Files.createDirectory(directory.resolve("" + round)), DriverConfig.embedded()))
+            try (Cluster fresh = Cluster.onMachines(Files.createDirectory(directory.resolve("" + round))))
             {
-                fresh.cluster.withCoordinators(3);
+                fresh.withCoordinators(3);
                 if (isSealed)
                 {
-                    fresh.writeSecrets(ALPHA, secret);
+                    fresh.machine(ALPHA).writeSecrets(secret);
                 }
 
-                List.of("c1", "c2", "c3").forEach((name) -> fresh.startCoordinator(name, ALPHA, errors));
-                fresh.awaitGroup(ALPHA, (findings) -> true);
+                List.of("c1", "c2", "c3").forEach((name) -> fresh.coordinators().startOn(ALPHA, name, errors::add));
+                fresh.coordinators().await(ALPHA, (findings) -> true);
                 assertEquals(List.of(), List.copyOf(errors), "start " + round);
             }
 

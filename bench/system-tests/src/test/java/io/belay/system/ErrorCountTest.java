@@ -1,13 +1,13 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.List;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,11 +22,9 @@ import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.RedisMetrics;
-import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.fanout.BelayReader;
-import io.belay.node.Cluster;
-import io.belay.node.CoordinatorConfig;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.transport.Await;
@@ -58,7 +56,7 @@ class ExporterTest
     @Test
     void shouldExportWhatIsConfiguredWhenItFindsNoNode()
     {
-        final Path file = new Cluster(directory).with("belay.readers.expected", "risk, drop copy").file(ALPHA);
+        final Path file = Cluster.withoutDriver(directory).with("belay.readers.expected", "risk, drop copy").file(ALPHA);
 
         assertEquals(List.of("belay_expected_node{node=\"alpha\"} 1", "belay_expected_node{node=\"beta\"} 1",
             "belay_expected_market{market=\"BTC-USD\"} 1", "belay_expected_reader{reader=\"drop copy\"} 1", RISK),
@@ -86,7 +84,7 @@ class ExporterTest
             }
 
             alpha.close();
-            cluster.restartDriver();
+            cluster.machine().restartDriver();
             final RunningNode again = cluster.start(ALPHA);
             Await.until("the node has started", () -> again.status().alive() && !again.status().starting());
             for (int i = 0; i < 3; i++)
@@ -140,8 +138,7 @@ class ExporterTest
             "--aeron-dir", directory.toString()).stream().filter((line) -> !line.contains("start_time")).toList();
         assertEquals(List.of("belay_coordinator_up{coordinator=\"state\"} 0"), state.get());
 
-        final String members = new Cluster(directory).withCoordinators(1).get(CoordinatorConfig.MEMBERS);
-        final Coordinator member = Cluster.coordinator(GroupMembers.parse(members), "c1", home);
+        final Coordinator member = Cluster.withoutDriver(directory).withCoordinators(1).coordinators().start("c1", home);
         try (member)
         {
             Await.until("it is the leader", () -> Stream.of("up", "active", "leader")

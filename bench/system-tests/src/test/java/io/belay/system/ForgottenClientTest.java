@@ -1,6 +1,6 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.client.BelayClient;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

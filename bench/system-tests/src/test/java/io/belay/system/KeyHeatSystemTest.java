@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +11,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.belay.cli.kv.HeatJson;
 import io.belay.cli.kv.HeatText;
 import io.belay.cli.web.DashboardCommand;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.KeyHeat;
@@ -52,27 +55,27 @@ class KeyHeatSystemTest
 
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private static BelayStore store;
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE).withSpareMarkets("second");
-        kv.cluster.with("belay.kv.limits.split.full.percent", "10").with("belay.kv.limits.split.cooldown", "1s");
-        store = kv.start().connect(STORE);
-        KvSite.awaitEqual(store);
+        cluster = Cluster.withDriver(directory).withStore(STORE, "second")
+            .with("belay.kv.limits.split.full.percent", "10").with("belay.kv.limits.split.cooldown", "1s");
+        store = cluster.startAll().stores().connect(STORE);
+        StoreCalls.awaitEqual(store);
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private static CommandRun heat(final Object... args)
     {
-        return Site.belay(Stream.concat(Stream.of("kv", "heat", "--config", kv.cluster.file(ALPHA)), Stream.of(args)).toArray());
+        return Commands.belay(Stream.concat(Stream.of("kv", "heat", "--config", cluster.file(ALPHA)), Stream.of(args)).toArray());
     }
 
     private static KeyHeat awaitHeat()
@@ -96,7 +99,7 @@ class KeyHeatSystemTest
     @Order(1)
     void shouldCountWritesOnceAndTheReadsOfTheStandby()
     {
-        final BelayStore standby = kv.connect(kv.context(STORE).copy(BETA));
+        final BelayStore standby = cluster.stores().connect(cluster.stores().context(STORE).copy(BETA));
         IntStream.range(0, 20).forEach((i) -> store.put(BINARY, new byte[1]));
         IntStream.range(0, 10).forEach((i) -> standby.get(MARKUP));
         assertEquals(Result.CONFLICT, store.commit(new Batch().expect(BINARY, 0).put("a", "1")).result());
@@ -106,21 +109,21 @@ class KeyHeatSystemTest
         assertEquals(20, heat.total(KeyHeat.Measure.WRITES));
         assertTrue(heat.total(KeyHeat.Measure.READS) >= 10); // A client repeats a request that takes long.
         assertEquals(1, heat.total(KeyHeat.Measure.CONFLICTS));
-        assertArrayEquals(KvSite.bytes(MARKUP), heat.hotKeys(KeyHeat.Measure.READS).get(0).key());
+        assertArrayEquals(StoreCalls.bytes(MARKUP), heat.hotKeys(KeyHeat.Measure.READS).get(0).key());
     }
 
     @Test
     @Order(2)
     void shouldSplitAFullShardOnceAndStillShowItsEarlierLoad()
     {
-        IntStream.range(10, 34).forEach((i) -> store.put(KvSite.bytes("blob/" + i), new byte[80_000]));
-        kv.awaitSaid("was split automatically, and the new shard is 'second'");
-        kv.awaitSaid("is not split automatically, because the store has no spare market");
+        IntStream.range(10, 34).forEach((i) -> store.put(StoreCalls.bytes("blob/" + i), new byte[80_000]));
+        cluster.awaitLog("was split automatically, and the new shard is 'second'");
+        cluster.awaitLog("is not split automatically, because the store has no spare market");
         assertEquals(Result.CONFLICT, store.commit(new Batch().expect(BINARY, 0).put(BINARY, BINARY)).result());
 
         final KeyHeat heat = awaitHeat();
 
-        assertEquals(List.of(STORE, "second"), Stream.of("blob/17", "blob/25").map(KvSite::bytes)
+        assertEquals(List.of(STORE, "second"), Stream.of("blob/17", "blob/25").map(StoreCalls::bytes)
             .map(store.shards().map()::shardOf).toList());
         assertEquals(44, heat.total(KeyHeat.Measure.WRITES));
         assertEquals(2, heat.total(KeyHeat.Measure.CONFLICTS));
@@ -138,9 +141,9 @@ class KeyHeatSystemTest
         assertTrue(text.chars().allMatch((character) -> '\n' == character || (character >= ' ' && character <= '~')), text);
         assertContains(heat("--by", "conflicts", "--minutes", 60, "--json").out(), "\"counts\":[null,",
             "\"hotKeys\":[{\"keyHex\":\"7a00ff1b0a\",\"shard\":\"second\",\"count\":2}]");
-        Site.expect(2, "from 1 to 60", heat("--minutes", 0));
-        Site.expect(2, "from 1 to 60", heat("--minutes", 61));
-        Site.expect(2, "--by must be", heat("--by", "size"));
+        Commands.expect(2, "from 1 to 60", heat("--minutes", 0));
+        Commands.expect(2, "from 1 to 60", heat("--minutes", 61));
+        Commands.expect(2, "--by must be", heat("--by", "size"));
     }
 
     @Test
@@ -151,7 +154,7 @@ class KeyHeatSystemTest
         final Path dom = directory.resolve("dom.html");
         final StringWriter out = new StringWriter();
         final Thread dashboard = new Thread(new FutureTask<>(() -> new CommandLine(new DashboardCommand())
-            .setOut(new PrintWriter(out)).execute("--listen", "127.0.0.1:0", "--config", kv.cluster.file(ALPHA).toString())));
+            .setOut(new PrintWriter(out)).execute("--listen", "127.0.0.1:0", "--config", cluster.file(ALPHA).toString())));
         dashboard.start();
         try
         {
@@ -198,14 +201,14 @@ class KeyHeatSystemTest
     @Order(6)
     void shouldShowAnUnreachableShardAsUnknown()
     {
-        kv.stopServing(BETA);
-        kv.stopServing(ALPHA);
-        kv.cluster.with("belay.kv.limits.markets", STORE); // The process now has no replica of the second shard.
-        kv.serve(ALPHA);
+        cluster.stores().stop(BETA);
+        cluster.stores().stop(ALPHA);
+        cluster.with("belay.kv.limits.markets", STORE); // The process now has no replica of the second shard.
+        cluster.stores().serve(ALPHA);
 
         final CommandRun run = heat("--minutes", 1);
 
-        Site.expect(1, "the load of shard 'second' is unknown", run);
+        Commands.expect(1, "the load of shard 'second' is unknown", run);
         assertContains(run.out(), "second  |??????|", "node 'beta'", "At least: ");
     }
 }

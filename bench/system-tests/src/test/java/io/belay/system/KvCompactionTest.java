@@ -1,15 +1,15 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.assertRefused;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitResponses;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.statistic;
-import static io.belay.system.KvSite.submit;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.assertRefused;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.awaitResponses;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.statistic;
+import static io.belay.fixture.StoreCalls.submit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -57,27 +58,27 @@ class KvCompactionTest
 
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE, ORDERS, POSITIONS, QUIET);
-        kv.cluster.with("belay.kv.orders.size", "256m").with("belay.kv.quiet.history", QUIET_HISTORY.toSeconds() + "s")
+        cluster = Cluster.withDriver(directory).withStores(STORE, ORDERS, POSITIONS, QUIET)
+            .with("belay.kv.orders.size", "256m").with("belay.kv.quiet.history", QUIET_HISTORY.toSeconds() + "s")
             .with("belay.replica.timeout", "30s");
-        kv.start();
+        cluster.startAll();
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @AfterEach
     void disconnect()
     {
-        kv.closeClients();
+        cluster.stores().closeClients();
     }
 
     private static void awaitElapsed(final long sinceNs, final long ms)
@@ -93,15 +94,16 @@ class KvCompactionTest
     @Test
     void shouldKeepAViewReadableUntilItsPinIsClosed()
     {
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         final View view = store.at(store.put("pinned", "1"));
         store.put("pinned", "2");
         assertRefused(IllegalArgumentException.class, "1 s to 1 day", () -> view.pin(Duration.ofDays(2)));
 
         final Pin pin = view.pin(Duration.ofHours(1));
-        assertTrue(kv.connect(STORE).compact(Long.MAX_VALUE).timestamp() < pin.timestamp());
+        assertTrue(cluster.stores().connect(STORE).compact(Long.MAX_VALUE).timestamp() < pin.timestamp());
         assertEquals("1", view.get("pinned").text());
-        assertEquals("1", kv.connect(kv.context(STORE).copy(BETA)).at(pin.timestamp()).get("pinned").text());
+        assertEquals("1",
+            cluster.stores().connect(cluster.stores().context(STORE).copy(BETA)).at(pin.timestamp()).get("pinned").text());
 
         pin.close();
         pin.close();
@@ -114,7 +116,7 @@ class KvCompactionTest
     @Test
     void shouldReleaseAPinOnAnInterruptedThread()
     {
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         final Pin pin = store.current().pin(Duration.ofDays(1));
 
         Thread.currentThread().interrupt();
@@ -127,7 +129,7 @@ class KvCompactionTest
     @Test
     void shouldRenewAPinWhileItsViewIsReadAndThenLetItExpire()
     {
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         final View view = store.at(store.put("renewed", "1"));
         store.put("renewed", "2");
         final Pin pin = view.pin(Duration.ofSeconds(3));
@@ -146,8 +148,8 @@ class KvCompactionTest
     @Test
     void shouldPinALongScanUntilItEnds()
     {
-        final BelayStore store = kv.connect(STORE);
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         final Batch batch = new Batch();
         IntStream.range(0, 4).forEach((i) -> batch.put(bytes("scan/" + i), new byte[StoreStreams.PAGE_BYTES * 2 / 3]));
         store.commit(batch);
@@ -180,7 +182,8 @@ class KvCompactionTest
     {
         final Map<Result, Integer> results = new TreeMap<>();
         final BelayStore store =
-            kv.connect(kv.context(POSITIONS).answerHandler((answer) -> results.merge(answer.result(), 1, Integer::sum)));
+            cluster.stores().connect(
+                cluster.stores().context(POSITIONS).answerHandler((answer) -> results.merge(answer.result(), 1, Integer::sum)));
         final View view = store.current();
         final Batch batch = new Batch();
         final byte[] value = new byte[1000];
@@ -200,13 +203,13 @@ class KvCompactionTest
         final CopyStatus status = awaitEqual(store);
         assertTrue(1000 == status.keys() && status.usedBytes() <= status.capacity(), status::toString);
         assertTrue(statistic(store, ALPHA, Statistic.EFFECTIVE_HISTORY_MS) < statistic(store, ALPHA, Statistic.HISTORY_MS));
-        kv.awaitSaid("store positions: has shortened its history");
+        cluster.awaitLog("store positions: has shortened its history");
     }
 
     @Test
     void shouldLetATransactionScanARangeOfManyDeletedKeys()
     {
-        final BelayStore store = kv.connect(ORDERS);
+        final BelayStore store = cluster.stores().connect(ORDERS);
         final long first = store.put("order/2000000", "1");
         for (int round = 0; round < 11; round++)
         {
@@ -232,8 +235,9 @@ class KvCompactionTest
     void shouldResolveAWriteToAQuietStoreForTheWholeHistory()
     {
         final List<Answer> answers = new ArrayList<>();
-        final BelayStore writer = kv.connect(kv.context(QUIET).answerHandler((answer) -> answers.add(answer.copy())));
-        final BelayStore store = kv.connect(QUIET);
+        final BelayStore writer =
+            cluster.stores().connect(cluster.stores().context(QUIET).answerHandler((answer) -> answers.add(answer.copy())));
+        final BelayStore store = cluster.stores().connect(QUIET);
         Await.until("the store has been quiet for longer than its history", () ->
             Timestamps.instant(store.applied().timestamp()).plus(QUIET_HISTORY).plusSeconds(1).isBefore(Instant.now()));
         final long sinceNs = System.nanoTime();

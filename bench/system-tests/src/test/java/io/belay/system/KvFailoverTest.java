@@ -1,18 +1,18 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.TIMEOUT_NS;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.awaitResponses;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.startAndAwaitMethod;
-import static io.belay.system.KvSite.submit;
-import static io.belay.system.KvSite.take;
-import static io.belay.system.KvSite.throwUnchecked;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Cluster.TIMEOUT_NS;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.Failures.throwUnchecked;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.awaitResponses;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.submit;
+import static io.belay.fixture.StoreCalls.take;
+import static io.belay.fixture.Threads.startAndAwaitMethod;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -65,7 +66,7 @@ class KvFailoverTest
 
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private final List<Answer> answers = new ArrayList<>();
     private String owner;
     private String standby;
@@ -74,36 +75,36 @@ class KvFailoverTest
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.market.failover.after", "500ms");
-        kv.start();
-        NODES.putAll(Map.of(ALPHA, kv.site.alpha, BETA, kv.site.beta));
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.market.failover.after", "500ms");
+        cluster.startAll();
+        NODES.putAll(Map.of(ALPHA, cluster.alpha(), BETA, cluster.beta()));
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @BeforeEach
     void connect()
     {
         startNodes();
-        store = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+        store = cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
         awaitEqual(store);
     }
 
     @AfterEach
     void disconnect()
     {
-        kv.closeClients();
+        cluster.stores().closeClients();
     }
 
     /** Starts the nodes that have crashed, and waits until one of them owns the market at W=2. */
     private void startNodes()
     {
-        List.of(ALPHA, BETA).forEach((node) -> NODES.computeIfAbsent(node, kv.cluster::start));
+        List.of(ALPHA, BETA).forEach((node) -> NODES.computeIfAbsent(node, cluster::start));
         Await.until("the market has two nodes", () -> isOwnerAtW2(ALPHA) || isOwnerAtW2(BETA));
         owner = isOwnerAtW2(ALPHA) ? ALPHA : BETA;
         standby = ALPHA.equals(owner) ? BETA : ALPHA;
@@ -136,7 +137,7 @@ class KvFailoverTest
     @Test
     void shouldApplyPipelinedWritesInOrderAndLetAWatchAndAPinContinue() throws ExecutionException, InterruptedException
     {
-        final Watch watch = kv.connect(STORE).watch(Range.key("ordered"));
+        final Watch watch = cluster.stores().connect(STORE).watch(Range.key("ordered"));
         final FutureTask<Void> watching = new FutureTask<>(() -> assertCounts(watch, 1, 3000), null);
         startAndAwaitMethod(watching, "idle");
         final View view = store.current();
@@ -162,21 +163,21 @@ class KvFailoverTest
     @Test
     void shouldResumeAWatchAfterItsReplicaHasRestartedOrWasRebuilt()
     {
-        final BelayStore watcher = kv.connect(kv.context(STORE).copy(standby).timeoutNs(BRIEF_NS));
-        final Watch watch = kv.connect(kv.context(STORE).copy(standby)).watch(Range.key("restart"));
+        final BelayStore watcher = cluster.stores().connect(cluster.stores().context(STORE).copy(standby).timeoutNs(BRIEF_NS));
+        final Watch watch = cluster.stores().connect(cluster.stores().context(STORE).copy(standby)).watch(Range.key("restart"));
         final Watch hasty = watcher.watch(Range.key("unused"), watch.timestamp());
         for (int round = 0; round < 2; round++)
         {
-            kv.stopServing(standby);
+            cluster.stores().stop(standby);
             store.add(bytes("restart"), 1);
             store.add(bytes("restart"), 1);
             if (1 == round)
             {
                 assertFails(Result.NO_STORE, "replica", () -> hasty.poll(TIMEOUT_NS));
-                IoUtil.delete(kv.folderOf(standby, STORE).toFile(), false);
+                IoUtil.delete(cluster.stores().directoryOf(standby, STORE).toFile(), false);
             }
 
-            kv.serve(standby);
+            cluster.stores().serve(standby);
             assertCounts(watch, 2 * round + 1, 2 * round + 2);
         }
     }
@@ -187,7 +188,7 @@ class KvFailoverTest
         final byte[] lock = bytes("lock");
         final Duration ttl = Duration.ofSeconds(2);
         final Batch acquire = new Batch().expect(lock, 0).put(lock, bytes("holder"), ttl);
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         List.of(store, other).forEach((client) -> client.put("connected", ""));
         final long sinceNs = System.nanoTime();
         assertTrue(store.commit(acquire).isDone());
@@ -202,7 +203,7 @@ class KvFailoverTest
     @Test
     void shouldNotTakeTheDataOfAReplicaThatIsCutOffForCurrent()
     {
-        final BelayStore cutOff = kv.connect(kv.context(STORE).copy(owner).timeoutNs(BRIEF_NS));
+        final BelayStore cutOff = cluster.stores().connect(cluster.stores().context(STORE).copy(owner).timeoutNs(BRIEF_NS));
         final long opened = store.put("trading", "open");
         awaitEqual(store);
         crash(owner);
@@ -222,7 +223,7 @@ class KvFailoverTest
         awaitFailure(Result.NO_OWNER, "could not confirm", () -> cutOff.current().timestamp());
         try (Watch watch = cutOff.watch(Range.key("trading"), opened))
         {
-            awaitFailure(Result.NO_STORE, "is waiting for its node", () -> watch.poll(KvSite.TIMEOUT_NS));
+            awaitFailure(Result.NO_STORE, "is waiting for its node", () -> watch.poll(Cluster.TIMEOUT_NS));
         }
     }
 

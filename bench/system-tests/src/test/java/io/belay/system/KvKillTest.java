@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.bytes;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.Item;
@@ -57,7 +59,7 @@ class KvKillTest
     private final Queue<String> counts = new ConcurrentLinkedQueue<>();
     @TempDir
     private Path directory;
-    private KvSite kv;
+    private Cluster cluster;
     private volatile boolean isOver;
 
     /** A client on a thread of its own. */
@@ -79,7 +81,7 @@ class KvKillTest
 
         private void run()
         {
-            try (BelayStore store = BelayStore.connect(kv.context(STORE)))
+            try (BelayStore store = BelayStore.connect(cluster.stores().context(STORE)))
             {
                 for (; !isOver; steps.incrementAndGet())
                 {
@@ -135,8 +137,8 @@ class KvKillTest
 
     private void startWhatIsDead(final String node)
     {
-        nodes.computeIfAbsent(node, (name) -> kv.site.start("node", kv.cluster.file(name).toString()));
-        stores.computeIfAbsent(node, kv::serveInChild);
+        nodes.computeIfAbsent(node, (name) -> cluster.children().belay("node", cluster.file(name).toString()));
+        stores.computeIfAbsent(node, cluster.stores()::serveInChild);
     }
 
     private void awaitProgress()
@@ -144,7 +146,7 @@ class KvKillTest
         for (final Writer writer : writers)
         {
             final int wanted = writer.steps.get() + STEPS_BETWEEN;
-            Await.until("it goes on", () -> writer.end.isDone() || writer.steps.get() >= wanted, kv::said);
+            Await.until("it goes on", () -> writer.end.isDone() || writer.steps.get() >= wanted, cluster::log);
             writer.end.getNow(null);
         }
     }
@@ -159,7 +161,7 @@ class KvKillTest
 
             return 2 == copies.stream().filter((copy) -> null != copy && copy.isReady()).count() &&
                 owners.addAll(Stream.of(ALPHA, BETA).filter(this::ownsOnTwoDisks).toList());
-        }, () -> store.status() + kv.said());
+        }, () -> store.status() + cluster.log());
         awaitProgress();
 
         return owners.get(0);
@@ -167,7 +169,7 @@ class KvKillTest
 
     private boolean ownsOnTwoDisks(final String node)
     {
-        return nodes.get(node).output().contains("READY") && NodeStatus.read(kv.cluster.directoryOf(node)).markets().stream()
+        return nodes.get(node).output().contains("READY") && NodeStatus.read(cluster.directoryOf(node)).markets().stream()
             .filter((market) -> STORE.equals(market.name()))
             .anyMatch((market) -> market.isOwner() && 2 == market.w() && "LIVE".equals(market.state()));
     }
@@ -176,10 +178,10 @@ class KvKillTest
     void shouldLoseAndDoubleNothingWhenTheOwnersStoreOrNodeOrBothAreKilled()
     {
         System.out.println("-Dbelay.test.seed=" + seed);
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.market.failover.after", "500ms");
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.market.failover.after", "500ms");
         List.of(ALPHA, BETA).forEach(this::startWhatIsDead);
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         IntStream.range(0, CLIENTS).mapToObj(Writer::new).forEach(writers::add);
 
         for (final List<Map<String, Child>> victims : List.of(List.of(stores), List.of(nodes), List.of(nodes, stores)))
@@ -197,7 +199,7 @@ class KvKillTest
         awaitEqual(store);
         for (final String node : List.of(ALPHA, BETA))
         {
-            final View copy = kv.connect(kv.context(STORE).copy(node)).current();
+            final View copy = cluster.stores().connect(cluster.stores().context(STORE).copy(node)).current();
             writers.forEach((writer) -> writer.assertHolds(copy));
             assertEquals(
                 copy.scan(Range.prefix("count")).stream().flatMap(KvKillTest::countsUpTo).sorted().toList(),
@@ -210,6 +212,6 @@ class KvKillTest
     {
         isOver = true;
         writers.forEach((writer) -> writer.end.exceptionally((failure) -> null).join());
-        kv.close();
+        cluster.close();
     }
 }

@@ -1,9 +1,9 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.bytes;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.StoreCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,6 +18,10 @@ import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.RedisMetrics;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
@@ -25,7 +29,6 @@ import io.belay.kv.ShardPlan;
 import io.belay.kv.StoreException;
 import io.belay.kv.UnusualClients;
 import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Cluster;
 import io.belay.node.Settings;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
@@ -69,7 +72,7 @@ class KvMonitoringTest
     private final Settings none = Settings.of(new Properties());
     /** The stores of an exporter that runs without a configuration. */
     private final MonitoredStores stores = new MonitoredStores(none, warnings::add);
-    private KvSite kv;
+    private Cluster cluster;
 
     @AfterEach
     void close()
@@ -78,19 +81,19 @@ class KvMonitoringTest
         CloseHelper.closeAll(closeables);
     }
 
-    private KvSite site(final String... names)
+    private Cluster newCluster(final String... names)
     {
-        kv = new KvSite(directory, names);
-        closeables.push(kv);
+        cluster = Cluster.withDriver(directory).withStores(names);
+        closeables.push(cluster);
 
-        return kv;
+        return cluster;
     }
 
     private String scrape()
     {
         final long startNs = System.nanoTime();
         final List<MonitoredNodes.NodeSample> nodes =
-            new MonitoredNodes(Stream.of(ALPHA, BETA).map(kv.cluster::directoryOf).toList(), null).sample();
+            new MonitoredNodes(Stream.of(ALPHA, BETA).map(cluster::directoryOf).toList(), null).sample();
         final String text =
             Metrics.of(nodes, new ExpectedResources(none), new CoordinatorMetrics(List.of(), none), stores.sample(nodes),
                 new RedisMetrics(null, null), false);
@@ -171,8 +174,8 @@ class KvMonitoringTest
         final AtomicReference<CommandRun> run = new AtomicReference<>();
         Await.until(code + " and " + List.of(patterns), () ->
         {
-            run.set(Site.belay(Stream.concat(
-                Stream.of("kv", "status", "--store", STORE, "--config", kv.cluster.file(ALPHA)), options.stream()).toArray()));
+            run.set(Commands.belay(Stream.concat(
+                Stream.of("kv", "status", "--store", STORE, "--config", cluster.file(ALPHA)), options.stream()).toArray()));
 
             return code == run.get().code() &&
                 Stream.of(patterns).allMatch((pattern) -> Pattern.compile("(?m)" + pattern).matcher(run.get().out()).find());
@@ -206,12 +209,12 @@ class KvMonitoringTest
     @Test
     void shouldReportAConfiguredStoreThatHasNeverRunAsDown()
     {
-        final Cluster cluster = KvSite.configure(new Cluster(directory), STORE);
+        final Cluster cluster = Cluster.withoutDriver(directory).withStore(STORE);
         final String config = cluster.file(ALPHA).toString();
 
         assertEquals(flagsOnly(ALPHA, 0), samplesOf(CommandRun.of("metrics", "--once", "--config", config).out(), ALPHA));
-        Site.expect(0, "belay_expected_store{store=\"limits\"} 1",
-            Site.belay("metrics", "--once", "--config", config, "--aeron-dir", directory));
+        Commands.expect(0, "belay_expected_store{store=\"limits\"} 1",
+            Commands.belay("metrics", "--once", "--config", config, "--aeron-dir", directory));
 
         cluster.with("belay.markets", "limits,spare").with("belay.kv.limits.markets", "limits, spare");
         assertEquals(List.of(ofShard("up", ALPHA, STORE, 0), ofShard("up", ALPHA, "spare", 0)),
@@ -221,7 +224,7 @@ class KvMonitoringTest
     @Test
     void shouldCountRequestsWithBoundedAndSafeLabels() throws IOException
     {
-        final BelayStore store = site(STORE).start().connect(STORE);
+        final BelayStore store = newCluster(STORE).startAll().stores().connect(STORE);
         awaitSamples(sample("owner", ALPHA, 1), sample("healthy", BETA, 1), sample("owner", BETA, 0),
             series("refusals_total", ALPHA, ",reason=\"FULL\"} 0"), series("conflicts_total", ALPHA, ",kind=\"range\"} 0"));
 
@@ -263,10 +266,10 @@ class KvMonitoringTest
     @Test
     void shouldTellAbsentShardsFromDeadOnesAndShowAStuckMove() throws IOException
     {
-        site(STORE).withSpareMarkets("second", "far", "spare");
-        Map.of(STORE, ALPHA, "far", BETA).forEach((market, node) -> kv.cluster.with("belay.market." + market + ".owner", node)
+        newCluster().withStore(STORE, "second", "far", "spare");
+        Map.of(STORE, ALPHA, "far", BETA).forEach((market, node) -> cluster.with("belay.market." + market + ".owner", node)
             .with("belay.market." + market + ".w", "1").with("belay.market." + market + ".standby", "none"));
-        final BelayStore store = kv.start().connect(STORE);
+        final BelayStore store = cluster.startAll().stores().connect(STORE);
         store.shards().execute(store.shards().planner().split(bytes("k/m"), "second"), (map) -> { });
         awaitSamples(ofShard("healthy", ALPHA, "second", 1), ofShard("healthy", BETA, "second", 1));
         store.commit(new Batch().put("k/a", "1").put("k/z", "1"));
@@ -282,7 +285,7 @@ class KvMonitoringTest
         assertEquals(2, linesWith(text, "shard=\"spare\"").size(), text);
         assertEquals(2, linesWith(text, "belay_expected_shard").size(), text);
 
-        kv.stopServing(BETA);
+        cluster.stores().stop(BETA);
         final ShardPlan plan = store.shards().planner().split(bytes("t"), "far");
         UnusualClients.requestUnchecked(store, plan);
         final String stuck = awaitSamples(ofStore("shards_changing", 1), ofStore("pending_moves", 1),
@@ -293,13 +296,13 @@ class KvMonitoringTest
         final Path page = directory.resolve("page.html");
         Await.until("the dashboard shows the move", () ->
         {
-            Site.expect(0, "", Site.belay("dashboard", kv.cluster.directoryOf(ALPHA), "--out", page));
+            Commands.expect(0, "", Commands.belay("dashboard", cluster.directoryOf(ALPHA), "--out", page));
             final String html = assertDoesNotThrow(() -> Files.readString(page));
 
             return html.contains("\"shard\":\"spare\",\"state\":\"absent\"}") && html.contains("\"movingTo\":\"far\"");
         });
 
-        kv.stopServing(ALPHA);
+        cluster.stores().stop(ALPHA);
         final String dead = awaitSamples(ofShard("up", ALPHA, "spare", 0), ofShard("up", ALPHA, STORE, 0));
         assertEquals(3, linesWith(dead, "belay_expected_shard").size(), dead);
         assertEquals(List.of(), linesWith(dead, "belay_kv_shards"));
@@ -308,8 +311,8 @@ class KvMonitoringTest
     @Test
     void shouldTellAShortenedHistoryFromAFullStore() throws IOException
     {
-        final BelayStore store = site(STORE).start().connect(STORE);
-        KvSite.awaitEqual(store);
+        final BelayStore store = newCluster(STORE).startAll().stores().connect(STORE);
+        StoreCalls.awaitEqual(store);
         for (int i = 0; i < 40; i++)
         {
             store.put(bytes("same"), new byte[LARGE_BYTES]);
@@ -333,17 +336,17 @@ class KvMonitoringTest
         awaitStatus(1, "^alpha +owner .* 99% ", "^  refused: FULL +1 +1$", "^alpha is 99 % full");
 
         final Path page = directory.resolve("page.html");
-        Site.expect(0, "", Site.belay("dashboard", kv.cluster.directoryOf(ALPHA), "--out", page));
+        Commands.expect(0, "", Commands.belay("dashboard", cluster.directoryOf(ALPHA), "--out", page));
         assertTrue(Files.readString(page).contains("\"stores\":[{\"store\":\"limits\",\"node\":\"alpha\","));
     }
 
     @Test
     void shouldNeitherWriteNorAddClientsAndSurviveRestarts()
     {
-        site(STORE).start();
-        kv.connect(STORE).put("a", "1");
-        final long txid = KvSite.awaitEqual(kv.connect(STORE)).txid();
-        kv.closeClients();
+        newCluster(STORE).startAll();
+        cluster.stores().connect(STORE).put("a", "1");
+        final long txid = StoreCalls.awaitEqual(cluster.stores().connect(STORE)).txid();
+        cluster.stores().closeClients();
         awaitSamples(sample("clients", ALPHA, 1));
         for (int i = 0; i < 20; i++)
         {
@@ -353,53 +356,53 @@ class KvMonitoringTest
         }
 
         awaitSamples(sample("lag_seconds", BETA, 0));
-        kv.stopServing(ALPHA);
+        cluster.stores().stop(ALPHA);
         awaitDown(ALPHA);
         awaitSamples(sample("healthy", BETA, 1));
         final List<JsonObject> json = statusJson(1);
         assertEquals("{\"copy\":\"alpha\",\"state\":\"silent\"}", json.get(0).toString());
         assertFalse(json.get(1).has("lagFrames"), "the lag behind a silent replica is unknown");
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         awaitSamples(sample("owner", ALPHA, 1), sample("commands_total", ALPHA, 0), sample("keys", ALPHA, 1));
 
-        List.of(ALPHA, BETA).forEach(kv::stopServing);
-        CloseHelper.closeAll(kv.site.alpha, kv.site.beta);
-        kv.cluster.restartDriver();
+        List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
+        CloseHelper.closeAll(cluster.alpha(), cluster.beta());
+        cluster.machine().restartDriver();
         awaitDown(ALPHA);
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         awaitSamples(sample("up", ALPHA, 1), sample("ready", ALPHA, 0), sample("up", BETA, 0));
-        kv.site.startNodes();
+        cluster.startNodes();
         awaitSamples(sample("owner", ALPHA, 1), sample("keys", ALPHA, 1));
     }
 
     @Test
     void shouldExportNoZerosForAFailedReplicaAndForgetARemovedStore() throws IOException
     {
-        site(STORE, "other").site.startNodes();
-        Files.createDirectories(kv.folderOf(ALPHA, STORE).getParent());
-        Files.createFile(kv.folderOf(ALPHA, STORE));
-        kv.serve(ALPHA);
+        newCluster(STORE, "other").startNodes();
+        Files.createDirectories(cluster.stores().directoryOf(ALPHA, STORE).getParent());
+        Files.createFile(cluster.stores().directoryOf(ALPHA, STORE));
+        cluster.stores().serve(ALPHA);
         final List<String> failed =
             Stream.concat(flagsOnly(ALPHA, 1).stream(), Stream.of(sample("newest_format", ALPHA, 4))).toList();
         awaitScrape("only one store has failed", (text) -> text.contains("belay_kv_owner{node=\"alpha\",store=\"other\"} 1") &&
             failed.equals(samplesOf(text, ALPHA).stream().filter((line) -> line.contains(STORE)).toList()));
         assertFalse(awaitStatus(1, "^alpha +waits", "^alpha has failed").contains("format"));
 
-        Files.createFile(StoreStreams.lockFile(Path.of(kv.cluster.aeronDirectory()), "removed", ALPHA));
+        Files.createFile(StoreStreams.lockFile(Path.of(cluster.aeronDirectory()), "removed", ALPHA));
         assertTrue(scrape().contains("belay_kv_up{node=\"alpha\",store=\"removed\"} 0"));
-        assertFalse(Site.belay("metrics", "--once", "--config", kv.cluster.file(ALPHA)).out().contains("store=\"removed\""));
+        assertFalse(Commands.belay("metrics", "--once", "--config", cluster.file(ALPHA)).out().contains("store=\"removed\""));
     }
 
     @Test
     void shouldReportAReplicaThatHangsOrIsOfTheOldRelease() throws IOException, URISyntaxException
     {
-        site(STORE).site.startNodes();
+        newCluster(STORE).startNodes();
         final Child old = Child.belayOn(
-            ReleasePrograms.classPath(Release.THIRD, directory), "kv", "serve", "--config", kv.cluster.file(BETA).toString());
+            ReleasePrograms.classPath(Release.THIRD, directory), "kv", "serve", "--config", cluster.file(BETA).toString());
         closeables.push(old);
-        kv.cluster.with("belay.kv.limits.format", "3");
+        cluster.with("belay.kv.limits.format", "3");
         old.awaitLine("READY");
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         final String text =
             awaitSamples(sample("healthy", BETA, 1), sample("newest_format", BETA, 3), sample("format", ALPHA, 3));
         assertEquals(valueOf(text, "used_bytes", BETA), valueOf(text, "live_bytes", BETA));
@@ -409,7 +412,7 @@ class KvMonitoringTest
         old.signal("STOP");
         awaitDown(BETA);
         awaitSamples(sample("healthy", ALPHA, 1), sample("up", BETA, 0));
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         assertTrue(store.upgrade(Set.of(BETA)).isDone());
         old.signal("CONT");
 
@@ -420,8 +423,8 @@ class KvMonitoringTest
     @Test
     void shouldNotWaitAgainForAReplicaThatHungBeforeTheFirstScrape()
     {
-        site(STORE).site.startNodes();
-        final Child replica = kv.serveInChild(ALPHA).awaitLine("READY");
+        newCluster(STORE).startNodes();
+        final Child replica = cluster.stores().serveInChild(ALPHA).awaitLine("READY");
         replica.signal("STOP");
 
         final String text = scrape();

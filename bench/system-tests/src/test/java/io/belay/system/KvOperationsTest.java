@@ -1,15 +1,15 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.awaitResponses;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.statistic;
-import static io.belay.system.KvSite.submit;
-import static io.belay.system.KvSite.take;
-import static io.belay.system.KvSite.throwUnchecked;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.throwUnchecked;
+import static io.belay.fixture.StoreCalls.awaitResponses;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.statistic;
+import static io.belay.fixture.StoreCalls.submit;
+import static io.belay.fixture.StoreCalls.take;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -62,34 +63,34 @@ class KvOperationsTest
 {
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private final List<Answer> answers = new ArrayList<>();
     private BelayStore store;
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.replica.timeout", "30s");
-        kv.start();
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.replica.timeout", "30s");
+        cluster.startAll();
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @BeforeEach
     void connect()
     {
-        store = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+        store = cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
     }
 
     @AfterEach
     void disconnect()
     {
-        kv.closeClients();
+        cluster.stores().closeClients();
     }
 
     @Test
@@ -97,7 +98,8 @@ class KvOperationsTest
     {
         final byte[] limit = bytes("limit");
         assertEquals(1000, store.add(limit, 1000));
-        final List<FutureTask<List<Answer>>> clients = Stream.generate(() -> kv.connect(STORE)).limit(6).map((client) ->
+        final List<FutureTask<List<Answer>>> clients =
+            Stream.generate(() -> cluster.stores().connect(STORE)).limit(6).map((client) ->
             new FutureTask<>(() -> Stream.generate(() -> client.add(limit, -7, 0, Long.MAX_VALUE)).limit(30).toList())).toList();
         clients.forEach((client) -> new Thread(client).start());
 
@@ -162,7 +164,7 @@ class KvOperationsTest
     @Test
     void shouldValidateTheReadsOfABodyThatThrowsAnErrorOrACheckedException()
     {
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         for (final Throwable thrown : List.of(new LinkageError("closed"), new IOException("closed")))
         {
             store.put("gate", "closed");
@@ -287,7 +289,8 @@ class KvOperationsTest
         // On a busy machine, the replica may respond too late for one attempt.
         Await.until("the command is sent", () ->
         {
-            try (BelayStore idle = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(0, answer.copy()))))
+            try (BelayStore idle = cluster.stores().connect(
+                cluster.stores().context(STORE).answerHandler((answer) -> answers.add(0, answer.copy()))))
             {
                 idle.put("idle", "1");
                 final long oldNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(600);
@@ -304,7 +307,7 @@ class KvOperationsTest
     @Test
     void shouldCountRefusalsConflictsAndReads()
     {
-        final BelayStore owner = kv.connect(kv.context(STORE).copy(ALPHA));
+        final BelayStore owner = cluster.stores().connect(cluster.stores().context(STORE).copy(ALPHA));
         final List<Statistic> counters = List.of(Statistic.COMMANDS, Statistic.KEY_CONFLICTS, Statistic.REFUSED_OUT_OF_BOUNDS);
         owner.put("counted/a", "1");
         final List<Long> before = counters.stream().map((counter) -> statistic(owner, ALPHA, counter)).toList();
@@ -374,7 +377,7 @@ class KvOperationsTest
     {
         final byte[] lock = bytes("lock/fenced");
         final long oldToken = store.put(lock, bytes("anna"), Duration.ofMillis(200));
-        final BelayStore waiter = kv.connect(STORE);
+        final BelayStore waiter = cluster.stores().connect(STORE);
         final Batch acquire = new Batch().expect(lock, 0).put(lock, bytes("ben"), Duration.ofHours(1));
         Answer attempt = waiter.commit(acquire);
         if (!attempt.isDone())

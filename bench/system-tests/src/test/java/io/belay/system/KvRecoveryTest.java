@@ -1,14 +1,14 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,13 +28,18 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.ChildMain;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.JournalContent;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
 import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.serve.StoreProcess;
-import io.belay.node.JournalContent;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -58,29 +63,29 @@ class KvRecoveryTest
 
     @TempDir
     private Path directory;
-    private KvSite kv;
+    private Cluster cluster;
 
     @AfterEach
     void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @Test
     void shouldRefuseAMarketThatHoldsOrdersAndAppendNothingToIt() throws IOException
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.kv.limits.markets", BTC);
-        kv.site.startNodes();
-        final long txid = kv.site.append(ALPHA, 3, 100);
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.kv.limits.markets", BTC);
+        cluster.startNodes();
+        final long txid = cluster.market(BTC).append(ALPHA, 3, 100);
 
         for (final String node : List.of(ALPHA, BETA))
         {
-            expect(6, "market 'BTC-USD' contains frames that are not store commands", Site.belay("kv", "serve", "--config",
-                kv.cluster.file(node)));
+            expect(6, "market 'BTC-USD' contains frames that are not store commands", Commands.belay("kv", "serve", "--config",
+                cluster.file(node)));
         }
 
-        assertEquals(txid + 1, kv.site.append(ALPHA, 1, 100));
+        assertEquals(txid + 1, cluster.market(BTC).append(ALPHA, 1, 100));
         try (Stream<Path> files = Files.walk(directory))
         {
             assertEquals(List.of(), files.filter((file) -> file.endsWith(LmdbStore.DATA_FILE)).toList());
@@ -90,13 +95,13 @@ class KvRecoveryTest
     @Test
     void shouldRefuseASecondProcessAndSayWhereNativeCodeCannotRun()
     {
-        kv = new KvSite(directory, STORE).start();
-        final Path config = kv.cluster.file(ALPHA);
+        cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
+        final Path config = cluster.file(ALPHA);
         final String elsewhere = "-Dbelay.kv.dir=" + directory.resolve("elsewhere");
         final ProcessBuilder java = serving(ALPHA, "-Dlmdbjava.extract.dir=" + directory.resolve("none"));
         java.command().add(elsewhere);
 
-        try (Child unloadable = Child.start(java); Child second = kv.serveInChild(ALPHA))
+        try (Child unloadable = Child.start(java); Child second = cluster.stores().serveInChild(ALPHA))
         {
             assertEquals(6, unloadable.awaitExit(), unloadable::output);
             assertTrue(unloadable.output().contains("Specify a directory that allows it"), unloadable::output);
@@ -104,14 +109,14 @@ class KvRecoveryTest
             assertTrue(second.output().contains("another 'belay kv serve' uses"), second::output);
         }
 
-        expect(6, "another process serves store 'limits'", Site.belay("kv", "serve", "--config", config, elsewhere));
-        kv.connect(kv.context(STORE).copy(ALPHA)).put("the first", "goes on");
+        expect(6, "another process serves store 'limits'", Commands.belay("kv", "serve", "--config", config, elsewhere));
+        cluster.stores().connect(cluster.stores().context(STORE).copy(ALPHA)).put("the first", "goes on");
     }
 
     private ProcessBuilder serving(final String node, final String... flags)
     {
         final ProcessBuilder java =
-            Child.java(ChildMain.class.getName(), ChildMain.BELAY, "kv", "serve", "--config", kv.cluster.file(node).toString());
+            Child.java(ChildMain.class.getName(), ChildMain.BELAY, "kv", "serve", "--config", cluster.file(node).toString());
         java.command().addAll(1, List.of(flags));
 
         return java.directory(directory.toFile()).redirectErrorStream(true);
@@ -120,36 +125,37 @@ class KvRecoveryTest
     @Test
     void shouldSayWhatIsMissingAndGoOnWhenItComes()
     {
-        kv = new KvSite(directory, STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE);
         awaitFailure(Result.NO_STORE, "Start 'belay kv serve'",
-            () -> kv.connect(kv.context(STORE).connectTimeoutNs(BRIEF_NS / 5)));
-        kv.serve(BETA);
-        final BelayStore hasty = kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS));
+            () -> cluster.stores().connect(cluster.stores().context(STORE).connectTimeoutNs(BRIEF_NS / 5)));
+        cluster.stores().serve(BETA);
+        final BelayStore hasty = cluster.stores().connect(cluster.stores().context(STORE).timeoutNs(BRIEF_NS));
         awaitFailure(Result.NO_STORE, "the replica at node 'beta' is waiting for its node", () -> hasty.put("a", "0"));
 
-        kv.site.startNodes();
+        cluster.startNodes();
         Await.until("it has its node", () -> String.valueOf(hasty.status()).contains("is waiting for the first frame"),
             hasty::status);
-        kv.serve(ALPHA);
-        final BelayStore store = kv.connect(STORE);
+        cluster.stores().serve(ALPHA);
+        final BelayStore store = cluster.stores().connect(STORE);
         store.put("a", "1");
         Await.until("both have a snapshot", () -> awaitEqual(store).snapshotTxid() > 0 &&
             store.status().values().stream().allMatch((copy) -> null != copy && copy.snapshotTxid() > 0), store::status);
 
-        kv.site.alpha.close();
-        kv.stopServing(ALPHA);
+        cluster.alpha().close();
+        cluster.stores().stop(ALPHA);
         awaitFailure(Result.NO_OWNER, "market 'limits'", () -> hasty.get("a"));
         awaitFailure(Result.NO_OWNER, "no node has accepted appends to market 'limits'", () -> hasty.put("a", "2"));
         assertEquals("1", store.applied().get("a").text());
 
-        kv.cluster.start(ALPHA);
+        cluster.start(ALPHA);
         assertEquals("1", store.get("a").text(), "by the standby's copy alone");
         store.put("a", "3");
 
-        kv.serve(ALPHA);
-        kv.site.beta.close();
+        cluster.stores().serve(ALPHA);
+        cluster.beta().close();
         awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> hasty.put("a", "4"));
-        awaitFailure(Result.NO_OWNER, "NO_QUORUM", () -> kv.connect(kv.context(STORE).timeoutNs(BRIEF_NS))
+        awaitFailure(Result.NO_OWNER, "NO_QUORUM",
+            () -> cluster.stores().connect(cluster.stores().context(STORE).timeoutNs(BRIEF_NS))
             .transaction((writes) -> writes.put("a", writes.get("a").text() + "5")));
     }
 
@@ -157,12 +163,13 @@ class KvRecoveryTest
     private byte[] abandon(final Batch batch)
     {
         final List<Answer> answers = new ArrayList<>();
-        try (BelayStore client = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy()))))
+        try (BelayStore client =
+            cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy()))))
         {
             client.put("the way", "is open");
             client.submit(batch);
             client.await(0);
-            final BelayStore other = kv.connect(STORE);
+            final BelayStore other = cluster.stores().connect(STORE);
             Await.until("it is applied", () -> other.exists("sent"));
         }
 
@@ -174,24 +181,24 @@ class KvRecoveryTest
     @Test
     void shouldGiveACommandItsFirstAnswerAfterAllHasRestartedTheDriverToo()
     {
-        kv = new KvSite(directory, STORE);
-        kv.site.startNodes();
-        final Child process = kv.serveInChild(ALPHA);
+        cluster = Cluster.withDriver(directory).withStore(STORE);
+        cluster.startNodes();
+        final Child process = cluster.stores().serveInChild(ALPHA);
         final byte[] command = abandon(new Batch().expect(bytes("sent"), 0).put("sent", "first"));
-        final BelayStore old = kv.connect(STORE);
+        final BelayStore old = cluster.stores().connect(STORE);
         final long timestamp = old.get("sent").timestamp();
         old.put("sent", "second");
 
-        CloseHelper.closeAll(kv.site.alpha, kv.site.beta);
-        kv.cluster.restartDriver();
+        CloseHelper.closeAll(cluster.alpha(), cluster.beta());
+        cluster.machine().restartDriver();
         assertFails(Result.NO_DRIVER, "connect again", () -> old.get("sent"));
         assertFails(Result.NO_DRIVER, "connect again", () -> old.put("sent", "third"));
-        kv.site.startNodes();
-        kv.serve(BETA);
+        cluster.startNodes();
+        cluster.stores().serve(BETA);
 
         for (final String node : List.of(ALPHA, BETA))
         {
-            final BelayStore store = kv.connect(kv.context(STORE).copy(node));
+            final BelayStore store = cluster.stores().connect(cluster.stores().context(STORE).copy(node));
             final Answer answer = store.resend(command);
 
             assertEquals(List.of(Result.DONE, timestamp, 1L), List.of(answer.result(), answer.timestamp(), answer.count()));
@@ -200,7 +207,7 @@ class KvRecoveryTest
 
         assertTrue(process.output().contains("is waiting for its media driver"), process::output);
         assertEquals(143, process.terminate(), process::output);
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         assertEquals(timestamp, store.resend(command).timestamp());
         store.compact(Long.MAX_VALUE);
         assertFails(Result.UNKNOWN, "compaction has removed its result", () -> store.resend(command));
@@ -209,23 +216,24 @@ class KvRecoveryTest
 
     private CommandRun belayKv(final String command, final Object... args)
     {
-        return Site.belay(Stream.concat(Stream.of("kv", command, "--config", kv.cluster.file(ALPHA)), Stream.of(args)).toArray());
+        return Commands.belay(
+            Stream.concat(Stream.of("kv", command, "--config", cluster.file(ALPHA)), Stream.of(args)).toArray());
     }
 
     @Test
     void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.replica.timeout", "1m"); // An owner that misses its standby refuses, which leaves no doubt.
-        awaitEqual(kv.start().connect(STORE));
-        kv.site.beta.close();
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.replica.timeout", "1m"); // An owner that misses its standby refuses, which leaves no doubt.
+        awaitEqual(cluster.startAll().stores().connect(STORE));
+        cluster.beta().close();
         final List<Path> kept = new ArrayList<>();
         Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s", "--json"))
             .filter((run) -> 5 == run.code() && run.err().contains("belay kv resend --store limits /"))
             .anyMatch((run) -> kept.add(Path.of(run.out().strip().replaceFirst(".*\"resend\":\"(.*)\"}", "$1")))));
         final Path file = Files.move(kept.get(0), directory.resolve("doubt"));
         final String content = Files.readString(file, ISO_8859_1);
-        kv.cluster.start(BETA);
+        cluster.start(BETA);
 
         for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
         {
@@ -235,47 +243,48 @@ class KvRecoveryTest
 
         final String first = expect(0, "timestamp=", belayKv("resend", file, "--timeout", "60s")).out();
         assertEquals(first, belayKv("resend", file, "--timeout", "60s").out());
-        assertEquals("5", kv.connect(STORE).get("cash").text());
+        assertEquals("5", cluster.stores().connect(STORE).get("cash").text());
     }
 
     @Test
     void shouldLetRetentionPassAQuietStoreAndBeginALateOrNewCopyWithTheSnapshot()
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.journal.retention.bytes", "4m").with("belay.kv.limits.snapshot.interval", "1s");
-        final BelayStore store = kv.start().connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.journal.retention.bytes", "4m").with("belay.kv.limits.snapshot.interval", "1s");
+        final BelayStore store = cluster.startAll().stores().connect(STORE);
         final long early = store.put("a", "early");
         awaitEqual(store);
-        kv.stopServing(BETA);
+        cluster.stores().stop(BETA);
         store.put("a", "missed");
         final long txid = store.status().get(ALPHA).txid();
 
         Await.until("retention has passed the store", () ->
         {
-            kv.site.append(ALPHA, 2, 900_000);
+            cluster.market(BTC).append(ALPHA, 2, 900_000);
 
-            return JournalContent.of(kv.site.beta.directory()).frames(STORE).stream().noneMatch((frame) -> frame.txid() <= txid);
-        }, kv::said);
-        kv.serve(BETA);
+            return JournalContent.of(cluster.beta().directory()).frames(STORE).stream().noneMatch((frame) ->
+                frame.txid() <= txid);
+        }, cluster::log);
+        cluster.stores().serve(BETA);
 
         awaitEqual(store);
-        kv.awaitSaid("beta: store limits: has fallen too far behind");
-        kv.awaitSaid("beta: store limits: restored the snapshot");
-        assertEquals("early", kv.connect(kv.context(STORE).copy(BETA)).at(early).get("a").text());
+        cluster.awaitLog("beta: store limits: has fallen too far behind");
+        cluster.awaitLog("beta: store limits: restored the snapshot");
+        assertEquals("early", cluster.stores().connect(cluster.stores().context(STORE).copy(BETA)).at(early).get("a").text());
 
-        kv.stopServing(ALPHA);
-        IoUtil.delete(kv.folderOf(ALPHA, STORE).toFile(), false);
-        kv.serve(ALPHA);
+        cluster.stores().stop(ALPHA);
+        IoUtil.delete(cluster.stores().directoryOf(ALPHA, STORE).toFile(), false);
+        cluster.stores().serve(ALPHA);
         store.put("b", "new");
 
         assertEquals(2, awaitEqual(store).keys());
-        kv.awaitSaid("alpha: store limits: restored the snapshot");
+        cluster.awaitLog("alpha: store limits: restored the snapshot");
     }
 
     /** Deletes all files of a stopped node, except its store replicas, as if those were on another disk. */
     private void loseDisk(final String node) throws IOException
     {
-        try (Stream<Path> files = Files.list(kv.cluster.directoryOf(node)))
+        try (Stream<Path> files = Files.list(cluster.directoryOf(node)))
         {
             files.filter((file) -> !file.endsWith("kv")).forEach((file) -> IoUtil.delete(file.toFile(), false));
         }
@@ -283,37 +292,38 @@ class KvRecoveryTest
 
     private void assertWaitsForItsNode(final String node)
     {
-        final BelayStore hasty = kv.connect(kv.context(STORE).copy(node).timeoutNs(BRIEF_NS));
+        final BelayStore hasty = cluster.stores().connect(cluster.stores().context(STORE).copy(node).timeoutNs(BRIEF_NS));
         Await.until("the replica waits", () -> String.valueOf(hasty.status().get(node)).contains("to confirm txid"),
             hasty::status);
         awaitFailure(Result.NO_STORE, "to confirm txid", () -> hasty.applied().get("limit"));
-        kv.awaitSaid(node + ": store limits: is waiting for its node to confirm txid");
-        assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")));
+        cluster.awaitLog(node + ": store limits: is waiting for its node to confirm txid");
+        assertFalse(Files.exists(cluster.stores().directoryOf(node, STORE + ".aside")));
     }
 
     @Test
     void shouldNeverServeAReplicaWhoseLogWasReplaced() throws IOException
     {
-        kv = new KvSite(directory, STORE).start();
-        kv.site.alpha.close();
-        kv.site.alpha = kv.cluster.start(ALPHA); // The new log will have a lower epoch.
-        final BelayStore store = kv.connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
+        cluster.alpha().close();
+        cluster.start(ALPHA); // The new log will have a lower epoch.
+        final BelayStore store = cluster.stores().connect(STORE);
         IntStream.range(0, 100).forEach((i) -> store.put("limit", "of the lost log"));
         awaitEqual(store);
-        kv.stopServing(BETA);
-        CloseHelper.closeAll(kv.site.alpha, kv.site.beta);
+        cluster.stores().stop(BETA);
+        CloseHelper.closeAll(cluster.alpha(), cluster.beta());
         loseDisk(ALPHA);
         loseDisk(BETA);
 
-        kv.cluster.start(ALPHA);
+        cluster.start(ALPHA);
         assertWaitsForItsNode(ALPHA);
 
-        kv.cluster.start(BETA);
-        kv.serve(BETA);
+        cluster.start(BETA);
+        cluster.stores().serve(BETA);
         for (final String node : List.of(ALPHA, BETA))
         {
-            assertNull(kv.connect(kv.context(STORE).copy(node)).applied().get("limit"));
-            assertTrue(Files.exists(kv.folderOf(node, STORE + ".aside").resolve(LmdbStore.DATA_FILE)), kv::said);
+            assertNull(cluster.stores().connect(cluster.stores().context(STORE).copy(node)).applied().get("limit"));
+            assertTrue(Files.exists(cluster.stores().directoryOf(node, STORE + ".aside").resolve(LmdbStore.DATA_FILE)),
+                cluster::log);
         }
 
         store.put("other", "1");
@@ -323,50 +333,51 @@ class KvRecoveryTest
     @Test
     void shouldKeepAReplicaThatIsAheadOfItsEmptiedNode() throws IOException
     {
-        kv = new KvSite(directory, STORE).start();
-        final BelayStore store = kv.connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
+        final BelayStore store = cluster.stores().connect(STORE);
         store.put("limit", "1");
         awaitEqual(store);
-        kv.stopServing(BETA);
-        kv.site.beta.close();
-        kv.site.alpha.close();
+        cluster.stores().stop(BETA);
+        cluster.beta().close();
+        cluster.alpha().close();
         loseDisk(BETA);
 
-        kv.cluster.start(BETA);
-        kv.serve(BETA);
+        cluster.start(BETA);
+        cluster.stores().serve(BETA);
         assertWaitsForItsNode(BETA);
 
-        kv.cluster.start(ALPHA);
-        assertEquals("1", kv.connect(kv.context(STORE).copy(BETA)).applied().get("limit").text());
-        assertFalse(Files.exists(kv.folderOf(BETA, STORE + ".aside")), kv::said);
+        cluster.start(ALPHA);
+        assertEquals("1", cluster.stores().connect(cluster.stores().context(STORE).copy(BETA)).applied().get("limit").text());
+        assertFalse(Files.exists(cluster.stores().directoryOf(BETA, STORE + ".aside")), cluster::log);
     }
 
     @Test
     void shouldKeepServingTheOtherStoresAndRetryOneThatCannotContinue() throws IOException
     {
-        kv = new KvSite(directory, "blocked", "foreign", STORE);
-        kv.cluster.with("belay.kv.foreign.markets", BTC);
-        kv.site.startNodes();
-        kv.site.append(ALPHA, 1, 100);
-        Files.createDirectories(kv.folderOf(ALPHA, STORE));
-        final Path obstacle = Files.createFile(kv.folderOf(ALPHA, "blocked"));
+        cluster = Cluster.withDriver(directory).withStores("blocked", "foreign", STORE)
+            .with("belay.kv.foreign.markets", BTC);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 1, 100);
+        Files.createDirectories(cluster.stores().directoryOf(ALPHA, STORE));
+        final Path obstacle = Files.createFile(cluster.stores().directoryOf(ALPHA, "blocked"));
 
-        final StoreProcess process = kv.serve(ALPHA);
-        final BelayStore foreign = kv.connect(kv.context("foreign").timeoutNs(BRIEF_NS));
+        final StoreProcess process = cluster.stores().serve(ALPHA);
+        final BelayStore foreign = cluster.stores().connect(cluster.stores().context("foreign").timeoutNs(BRIEF_NS));
         awaitFailure(Result.NO_STORE, "has failed: market 'BTC-USD' contains frames", () -> foreign.get("a"));
         process.check();
-        kv.connect(STORE).put("a", "1");
+        cluster.stores().connect(STORE).put("a", "1");
 
         Files.delete(obstacle);
-        kv.connect("blocked").put("a", "1");
+        cluster.stores().connect("blocked").put("a", "1");
         Await.until("the failure is logged again",
-            () -> kv.said().lines().filter((line) -> line.contains("store foreign: has failed")).count() > 1, kv::said);
+            () -> cluster.log().lines().filter((line) -> line.contains("store foreign: has failed")).count() > 1, cluster::log);
     }
 
     /** Each page that holds the mark. */
     private void damage(final String store, final ObjIntConsumer<byte[]> harm) throws IOException
     {
-        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
+        try (RandomAccessFile file =
+            new RandomAccessFile(cluster.stores().directoryOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
         {
             final byte[] page = new byte[PAGE_BYTES];
             for (long position = 0; position < 1 << 20; position += PAGE_BYTES)
@@ -386,8 +397,9 @@ class KvRecoveryTest
     /** Their list, which no read comes by. The checkpoint begins with LMDB's meta page. */
     private void zeroFreePages(final String store) throws IOException
     {
-        final byte[] meta = Files.readAllBytes(kv.folderOf(BETA, store).resolve("checkpoint"));
-        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
+        final byte[] meta = Files.readAllBytes(cluster.stores().directoryOf(BETA, store).resolve("checkpoint"));
+        try (RandomAccessFile file =
+            new RandomAccessFile(cluster.stores().directoryOf(BETA, store).resolve("data.mdb").toFile(), "rw"))
         {
             file.seek(new UnsafeBuffer(meta).getLong(FREE_ROOT_OFFSET) * PAGE_BYTES);
             file.write(new byte[PAGE_BYTES]);
@@ -397,14 +409,14 @@ class KvRecoveryTest
     @Test
     void shouldServeTheRightValueThoughItIsDamagedInTheFileOfARunningCopy() throws IOException
     {
-        kv = new KvSite(directory, STORE).start();
-        final BelayStore store = kv.connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
+        final BelayStore store = cluster.stores().connect(STORE);
         store.put("limit", MARK);
         awaitEqual(store);
         damage(STORE, (page, offset) -> page[offset] ^= 1);
 
-        assertEquals(MARK, kv.connect(kv.context(STORE).copy(BETA)).get("limit").text());
-        kv.awaitSaid("a value does not match its checksum");
+        assertEquals(MARK, cluster.stores().connect(cluster.stores().context(STORE).copy(BETA)).get("limit").text());
+        cluster.awaitLog("a value does not match its checksum");
         awaitEqual(store);
     }
 
@@ -413,15 +425,15 @@ class KvRecoveryTest
     void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException
     {
         final List<String> stores = List.of("cut", "flipped", "free", "random", "zeroed");
-        kv = new KvSite(directory, stores.toArray(String[]::new)).start();
+        cluster = Cluster.withDriver(directory).withStores(stores.toArray(String[]::new)).startAll();
         final Batch batch = new Batch();
         IntStream.range(0, 200).forEach((i) -> batch.put("key" + i, MARK));
-        final List<BelayStore> clients = stores.stream().map(kv::connect).toList();
+        final List<BelayStore> clients = stores.stream().map(cluster.stores()::connect).toList();
         clients.forEach((client) -> client.commit(batch));
-        clients.forEach(KvSite::awaitEqual);
-        kv.stopServing(BETA);
-        kv.serve(BETA); // A second commit frees pages.
-        kv.stopServing(BETA);
+        clients.forEach(StoreCalls::awaitEqual);
+        cluster.stores().stop(BETA);
+        cluster.stores().serve(BETA); // A second commit frees pages.
+        cluster.stores().stop(BETA);
 
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
@@ -429,7 +441,8 @@ class KvRecoveryTest
         damage("zeroed", (page, offset) -> Arrays.fill(page, (byte)0));
         damage("random",
             (page, offset) -> IntStream.range(PAGE_HEAD_BYTES, PAGE_BYTES).forEach((i) -> page[i] = (byte)random.nextInt()));
-        try (RandomAccessFile file = new RandomAccessFile(kv.folderOf(BETA, "cut").resolve("data.mdb").toFile(), "rw"))
+        try (RandomAccessFile file =
+            new RandomAccessFile(cluster.stores().directoryOf(BETA, "cut").resolve("data.mdb").toFile(), "rw"))
         {
             file.setLength(3 * PAGE_BYTES);
         }
@@ -454,8 +467,8 @@ class KvRecoveryTest
 
         for (final String store : stores)
         {
-            assertTrue(said.indexOf(kv.folderOf(BETA, store) + " is corrupt") >= 0, said::toString);
-            assertTrue(Files.exists(kv.folderOf(BETA, store + ".aside").resolve("data.mdb")), store);
+            assertTrue(said.indexOf(cluster.stores().directoryOf(BETA, store) + " is corrupt") >= 0, said::toString);
+            assertTrue(Files.exists(cluster.stores().directoryOf(BETA, store + ".aside").resolve("data.mdb")), store);
         }
     }
 }

@@ -1,30 +1,29 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.driver.DriverConfig;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
 import io.belay.kv.Watch;
-import io.belay.node.Cluster;
-import io.belay.node.Machines;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Test;
@@ -38,43 +37,36 @@ class KvRemoteTest
     @TempDir
     private Path directory;
 
-    private static BelayStore.Context on(final Machines machines, final String machine)
-    {
-        return new BelayStore.Context(STORE).aeronDirectoryName(machines.driver(machine)).timeoutNs(KvSite.TIMEOUT_NS)
-            .connectTimeoutNs(KvSite.TIMEOUT_NS);
-    }
-
     @Test
     void shouldFollowTheOwnerToAnotherMachineIfItMay()
     {
-        try (Machines machines = new Machines(directory, DriverConfig.embedded()))
+        try (Cluster cluster = Cluster.onMachines(directory))
         {
-            final Cluster cluster = KvSite.configure(machines.cluster, STORE);
+            cluster.withStore(STORE);
             Stream.of("alpha.clients", "alpha.kv", "beta.clients", "beta.kv")
                 .forEach((key) -> cluster.with("belay.node." + key, "127.0.0.1:" + UdpPorts.free()));
             for (final String node : List.of(ALPHA, BETA))
             {
-                machines.start(node);
-                final Properties properties = cluster.properties(node);
-                properties.setProperty("aeron.dir", machines.driver(node));
-                machines.opened(KvSite.serve(properties, (words) -> {}));
+                cluster.start(node);
+                cluster.stores().serve(node);
             }
 
             final String address = cluster.get("belay.node.beta.kv");
-            final BelayStore afar = machines.opened(BelayStore.connect(on(machines, GAMMA).remote(address)));
-            final BelayStore beside = machines.opened(BelayStore.connect(on(machines, ALPHA).remote(true)));
-            final BelayStore bound = machines.opened(BelayStore.connect(on(machines, BETA).timeoutNs(1_000_000_000)));
+            final BelayStore afar = cluster.stores().connect(cluster.machine(GAMMA).storeContext(STORE).remote(address));
+            final BelayStore beside = cluster.stores().connect(cluster.machine(ALPHA).storeContext(STORE).remote(true));
+            final BelayStore bound = cluster.stores().connect(cluster.machine(BETA).storeContext(STORE).timeoutNs(1_000_000_000));
             final byte[] large = new byte[1_000_000];
             new Random(35).nextBytes(large);
             afar.put(bytes("large"), large);
             assertArrayEquals(large, afar.get("large").value());
             awaitFailure(Result.NO_OWNER, "enable remote access for this client", () -> bound.put("a", "0"));
             beside.put("a", "1");
-            assertEquals("1", machines.opened(BelayStore.connect(on(machines, BETA))).get("a").text());
+            assertEquals("1", cluster.stores().connect(cluster.machine(BETA).storeContext(STORE)).get("a").text());
 
             final Watch watch = afar.watch(Range.key("a"));
-            expect(0, "", Site.belay(
-                "handover", "--aeron-dir", machines.driver(ALPHA), "--node", ALPHA, "--market", STORE, "--to", BETA));
+            expect(0, "", Commands.belay(
+                "handover", "--aeron-dir", cluster.machine(ALPHA).aeronDirectory(), "--node", ALPHA, "--market", STORE, "--to",
+                BETA));
 
             for (final BelayStore store : List.of(afar, beside))
             {
@@ -82,11 +74,11 @@ class KvRemoteTest
             }
 
             assertEquals("1++", afar.get("a").text());
-            assertEquals("[PUT a=1+, PUT a=1++]", KvSite.take(watch, 2).toString());
+            assertEquals("[PUT a=1+, PUT a=1++]", StoreCalls.take(watch, 2).toString());
             assertArrayEquals(large, beside.get("large").value());
             Await.until("the copies know their roles", () -> !awaitEqual(afar).isOwner(), afar::status);
-            expect(0, "1++", Site.belay(
-                "kv", "get", "a", "--config", cluster.file(GAMMA), "--aeron-dir", machines.driver(GAMMA)));
+            expect(0, "1++", Commands.belay(
+                "kv", "get", "a", "--config", cluster.file(GAMMA), "--aeron-dir", cluster.machine(GAMMA).aeronDirectory()));
         }
     }
 }

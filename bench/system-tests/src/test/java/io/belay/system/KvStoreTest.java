@@ -1,15 +1,15 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.assertRefused;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.Site.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.assertRefused;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -46,6 +46,10 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.fanout.AgentReader;
 import io.belay.fanout.BelayReader;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.Threads;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -57,7 +61,6 @@ import io.belay.kv.Timestamps;
 import io.belay.kv.Transaction;
 import io.belay.kv.View;
 import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Cluster;
 import io.belay.transport.Await;
 import io.belay.wake.Sleeper;
 import org.agrona.ExpandableArrayBuffer;
@@ -81,34 +84,34 @@ class KvStoreTest
 
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private final List<Answer> answers = new ArrayList<>();
     private BelayStore store;
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE, BRIEF, SMALL);
-        kv.cluster.with("belay.kv.brief.history", "1s").with("belay.replica.timeout", "30s");
-        kv.start();
+        cluster = Cluster.withDriver(directory).withStores(STORE, BRIEF, SMALL)
+            .with("belay.kv.brief.history", "1s").with("belay.replica.timeout", "30s");
+        cluster.startAll();
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @BeforeEach
     void connect()
     {
-        store = kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+        store = cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
     }
 
     @AfterEach
     void disconnect()
     {
-        kv.closeClients();
+        cluster.stores().closeClients();
     }
 
     private static List<String> texts(final List<Item> items)
@@ -166,12 +169,13 @@ class KvStoreTest
     {
         final long briefNs = TimeUnit.MILLISECONDS.toNanos(200);
 
-        assertFails(Result.NO_DRIVER, "belay driver", () -> kv.connect(
-            kv.context(STORE).aeronDirectoryName(directory.resolve("nowhere").toString()).connectTimeoutNs(briefNs)));
+        assertFails(Result.NO_DRIVER, "belay driver", () -> cluster.stores().connect(
+            cluster.stores().context(STORE).aeronDirectoryName(directory.resolve("nowhere").toString())
+                .connectTimeoutNs(briefNs)));
         awaitFailure(Result.NO_STORE, "with belay.kv.limit.markets in its configuration; stores here: brief, limits, small",
-            () -> kv.connect(kv.context("limit").connectTimeoutNs(5 * briefNs)));
+            () -> cluster.stores().connect(cluster.stores().context("limit").connectTimeoutNs(5 * briefNs)));
         awaitFailure(Result.NO_STORE, "no usable replica of store 'limits' at node 'gamma'",
-            () -> kv.connect(kv.context(STORE).copy(GAMMA).timeoutNs(briefNs)).get("a"));
+            () -> cluster.stores().connect(cluster.stores().context(STORE).copy(GAMMA).timeoutNs(briefNs)).get("a"));
     }
 
     @Test
@@ -310,7 +314,7 @@ class KvStoreTest
                 store.submit(batch.clear().put("submit/" + tickets.size(), "1")) : BelayStore.TRY_LATER;
             if (BelayStore.TRY_LATER == ticket)
             {
-                assertTrue(store.await(KvSite.TIMEOUT_NS) > 0);
+                assertTrue(store.await(Cluster.TIMEOUT_NS) > 0);
             }
             else
             {
@@ -355,7 +359,7 @@ class KvStoreTest
     @Test
     void shouldLetOtherThreadsSubmitAndCloseWhileOneAwaitsForEver() throws ExecutionException, InterruptedException
     {
-        final BelayStore shared = kv.connect(STORE);
+        final BelayStore shared = cluster.stores().connect(STORE);
         final FutureTask<Integer> first = awaitForEver(shared);
         shared.put("awaited", "0");
         assertFalse(first.isDone(), "the answer to a blocking call ends no other thread's wait");
@@ -376,7 +380,7 @@ class KvStoreTest
     private static FutureTask<Integer> awaitForEver(final BelayStore shared)
     {
         final FutureTask<Integer> task = new FutureTask<>(() -> shared.await(Long.MAX_VALUE));
-        KvSite.startAndAwaitMethod(task, "idle");
+        Threads.startAndAwaitMethod(task, "idle");
 
         return task;
     }
@@ -397,7 +401,7 @@ class KvStoreTest
     void shouldSendWhatWasSubmittedInItsOrderAlsoWhenItIsClosed()
     {
         final List<String> keys = List.of("closed/a", "closed/b", "closed/c");
-        try (BelayStore leaving = kv.connect(STORE))
+        try (BelayStore leaving = cluster.stores().connect(STORE))
         {
             keys.forEach((key) -> leaving.submit(new Batch().put(key, "1")));
         }
@@ -410,7 +414,7 @@ class KvStoreTest
     @Test
     void shouldShowAStandbysReaderWhatOthersHaveWrittenAndWhatItHasItself()
     {
-        final BelayStore standby = kv.connect(kv.context(STORE).copy(BETA));
+        final BelayStore standby = cluster.stores().connect(cluster.stores().context(STORE).copy(BETA));
         for (int i = 0; i < 3; i++)
         {
             store.put("standby", "current " + i);
@@ -447,7 +451,7 @@ class KvStoreTest
     @Test
     void shouldCompactByItselfBehindItsHistoryThoughNobodyWrites()
     {
-        final BelayStore brief = kv.connect(BRIEF);
+        final BelayStore brief = cluster.stores().connect(BRIEF);
         final long first = brief.put("a", "1");
         brief.put("a", "2");
         brief.put("b", "3");
@@ -526,7 +530,7 @@ class KvStoreTest
     /** Answers how often a body runs when another client writes at the end of its first attempt. */
     private int attempts(final Consumer<Transaction> body, final Consumer<BelayStore> rival)
     {
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         final AtomicInteger count = new AtomicInteger();
         store.transaction((transaction) ->
         {
@@ -578,7 +582,7 @@ class KvStoreTest
     @Test
     void shouldPassOnWhatABodyThrowsUnlessItHasReadOldData()
     {
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         final List<Transaction> attempts = new ArrayList<>();
         final Consumer<Transaction> withdraw = (transaction) ->
         {
@@ -605,7 +609,7 @@ class KvStoreTest
     @Test
     void shouldGiveATransactionThatOnlyReadsWhatWasWrittenBeforeIt()
     {
-        final BelayStore standby = kv.connect(kv.context(STORE).copy(BETA));
+        final BelayStore standby = cluster.stores().connect(cluster.stores().context(STORE).copy(BETA));
         for (int i = 0; i < 3; i++)
         {
             final long written = store.put("only/read", "" + i);
@@ -618,14 +622,14 @@ class KvStoreTest
     @Test
     void shouldRefuseOnlyGrowthWhenFullAndTakePutsAgainAfterADelete()
     {
-        final BelayStore small = kv.connect(SMALL);
+        final BelayStore small = cluster.stores().connect(SMALL);
         final byte[] value = random(500_000);
 
         assertFails(Result.FULL, "raise belay.kv.small.size",
             () -> IntStream.range(0, 40).forEach((i) -> small.put(bytes("key" + i), value)));
         final long keys = awaitEqual(small).keys();
         assertTrue(keys >= 30, () -> keys + " keys");
-        kv.awaitSaid("% full. At 100 % it rejects writes");
+        cluster.awaitLog("% full. At 100 % it rejects writes");
         Await.until("people are shown it", () -> String.valueOf(small.status()).contains("% full"), small::status);
         assertFails(Result.FULL, "accepts only deletes", () -> small.transaction((writes) -> writes.put(bytes("more"), value)));
 
@@ -636,7 +640,7 @@ class KvStoreTest
 
         assertEquals(keys, small.deletePrefix(new byte[0], null));
         // A client that switches replicas on a busy machine repeats a step, and the repetition finds nothing to count.
-        assertTrue(kv.connect(kv.context(SMALL).copy(ALPHA)).compact(Long.MAX_VALUE).count() > 0);
+        assertTrue(cluster.stores().connect(cluster.stores().context(SMALL).copy(ALPHA)).compact(Long.MAX_VALUE).count() > 0);
         final CopyStatus emptied = awaitEqual(small);
         assertEquals(List.of(0L, 0L), List.of(emptied.keys(), emptied.oldVersions()));
     }
@@ -645,13 +649,13 @@ class KvStoreTest
     void shouldPassOverAFrameOfSomebodyElseAndShowIt()
     {
         store.put("foreign", "before");
-        final Outcome order = kv.cluster.connect(ALPHA).market(STORE).appendAndAwait(new UnsafeBuffer(bytes("buy 5")), 0, 5);
+        final Outcome order = cluster.connect(ALPHA).market(STORE).appendAndAwait(new UnsafeBuffer(bytes("buy 5")), 0, 5);
         store.put("foreign", "after");
 
         final CopyStatus status = awaitEqual(store);
         assertEquals(List.of(1L, order.txid()), List.of(status.foreignCount(), status.foreignTxid()));
-        kv.awaitSaid("beta: store limits: skipping frames that are not store commands, 1 so far");
-        Await.until("people are shown it", () -> Site.belay("kv", "status", "--store", STORE, "--config", kv.cluster.file(ALPHA))
+        cluster.awaitLog("beta: store limits: skipping frames that are not store commands, 1 so far");
+        Await.until("people are shown it", () -> Commands.belay("kv", "status", "--store", STORE, "--config", cluster.file(ALPHA))
             .out().contains("skipped frames that are not store commands: 1, the last at txid " + order.txid()));
     }
 
@@ -665,7 +669,7 @@ class KvStoreTest
             File.pathSeparator + Path.of(KvProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI());
 
         return Child.start(
-            Child.javaOn(classPath, KvProgram.class.getName(), kv.cluster.aeronDirectory(), STORE).redirectErrorStream(true));
+            Child.javaOn(classPath, KvProgram.class.getName(), cluster.aeronDirectory(), STORE).redirectErrorStream(true));
     }
 
     @Test
@@ -686,7 +690,7 @@ class KvStoreTest
     {
         final long written = store.put("clock/a", "1");
         assertTrue(store.applied().timestamp() >= written);
-        assertTrue(kv.connect(kv.context(STORE).copy(BETA)).current().timestamp() >= written);
+        assertTrue(cluster.stores().connect(cluster.stores().context(STORE).copy(BETA)).current().timestamp() >= written);
 
         final List<Long> starts = new ArrayList<>();
         final long committed = store.transaction((transaction) ->
@@ -711,10 +715,10 @@ class KvStoreTest
     @Test
     void shouldWakeAReaderLikeTheStoresForItsMarketAloneThoughOthersRead()
     {
-        final BelayStore small = kv.connect(SMALL);
-        final BelayReader.Context context = new BelayReader.Context().aeronDirectoryName(kv.cluster.aeronDirectory()).node(ALPHA);
-        final Market orders = kv.cluster.connect(ALPHA).market(BTC);
-        try (Sleeper sleeper = Sleeper.ofAgent(Path.of(kv.cluster.aeronDirectory()));
+        final BelayStore small = cluster.stores().connect(SMALL);
+        final BelayReader.Context context = new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA);
+        final Market orders = cluster.connect(ALPHA).market(BTC);
+        try (Sleeper sleeper = Sleeper.ofAgent(Path.of(cluster.aeronDirectory()));
             BelayReader other = BelayReader.connect(context.markets(BTC));
             AgentReader reader = new AgentReader(context.markets(BTC), sleeper))
         {

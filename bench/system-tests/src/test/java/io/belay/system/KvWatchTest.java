@@ -1,14 +1,14 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.TIMEOUT_NS;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.assertRefused;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.startAndAwaitMethod;
-import static io.belay.system.KvSite.statistic;
-import static io.belay.system.KvSite.take;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Cluster.TIMEOUT_NS;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.assertRefused;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.statistic;
+import static io.belay.fixture.StoreCalls.take;
+import static io.belay.fixture.Threads.startAndAwaitMethod;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Change;
@@ -58,35 +59,35 @@ class KvWatchTest
 {
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private BelayStore store;
     private BelayStore watcher;
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.replica.timeout", "30s");
-        kv.start();
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.replica.timeout", "30s");
+        cluster.startAll();
     }
 
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     @BeforeEach
     void connect()
     {
-        store = kv.connect(STORE);
-        watcher = kv.connect(STORE);
+        store = cluster.stores().connect(STORE);
+        watcher = cluster.stores().connect(STORE);
     }
 
     @AfterEach
     void disconnect()
     {
-        kv.closeClients();
+        cluster.stores().closeClients();
     }
 
     private static void assertChanges(final Watch watch, final String... expected)

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.system.KvSite.STORE;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.STORE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -31,6 +31,9 @@ import io.belay.client.BelayException;
 import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReaderException;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Failures;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
 import io.belay.kv.StoreException;
@@ -61,16 +64,16 @@ class LibraryCallsTest
 
     @TempDir
     private static Path directory;
-    private static KvSite kv;
+    private static Cluster cluster;
     private final List<Long> txids = new ArrayList<>();
 
     @BeforeAll
     static void start()
     {
-        kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.replica.timeout", "30s");
-        kv.start();
-        final Market market = kv.cluster.connect(ALPHA).market(BTC);
+        cluster = Cluster.withDriver(directory).withStore(STORE)
+            .with("belay.replica.timeout", "30s");
+        cluster.startAll();
+        final Market market = cluster.connect(ALPHA).market(BTC);
         for (int i = 0; i < FRAME_COUNT; i++)
         {
             assertTrue(market.appendAndAwait(new UnsafeBuffer(new byte[FRAME_LENGTH]), 0, FRAME_LENGTH).isDurable());
@@ -80,12 +83,12 @@ class LibraryCallsTest
     @AfterAll
     static void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private static BelayReader.Context reader()
     {
-        return new BelayReader.Context().aeronDirectoryName(kv.cluster.aeronDirectory()).node(ALPHA).markets(BTC);
+        return new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).markets(BTC);
     }
 
     /** A call on a thread of its own that has begun to wait. */
@@ -152,14 +155,14 @@ class LibraryCallsTest
     {
         final String nowhere = directory.resolve("nowhere").toString();
         for (final BelayClient.Context context :
-            List.of(kv.cluster.context("absent"), kv.cluster.context(ALPHA).aeronDirectoryName(nowhere)))
+            List.of(cluster.context("absent"), cluster.context(ALPHA).aeronDirectoryName(nowhere)))
         {
             assertEquals(BelayException.Code.INTERRUPTED, Blocked.in("parkNanos", () -> failsWithFlag(
                 BelayException.class, () -> BelayClient.connect(context.connectTimeoutNs(HOUR_NS)))).interrupt().code());
         }
 
         assertEquals(Result.INTERRUPTED, Blocked.in("idle", () -> failsWithFlag(StoreException.class,
-            () -> BelayStore.connect(kv.context("absent").connectTimeoutNs(HOUR_NS)))).interrupt().result());
+            () -> BelayStore.connect(cluster.stores().context("absent").connectTimeoutNs(HOUR_NS)))).interrupt().result());
         assertEquals(ReaderException.Code.INTERRUPTED, Blocked.in("awaitStart", () -> failsWithFlag(ReaderException.class,
             () -> BelayReader.connect(reader().from("127.0.0.1:" + UdpPorts.free())))).interrupt().code());
     }
@@ -203,7 +206,7 @@ class LibraryCallsTest
     @Test
     void shouldKeepTheDriverConnectionWhenAnInterruptedThreadOpensStreams()
     {
-        try (AeronStreams aeron = AeronStreams.connect(kv.cluster.aeronDirectory(), "test", HOUR_NS, (error) -> {}))
+        try (AeronStreams aeron = AeronStreams.connect(cluster.aeronDirectory(), "test", HOUR_NS, (error) -> {}))
         {
             Thread.currentThread().interrupt();
             for (int opened = 0; opened < 3;)
@@ -227,7 +230,7 @@ class LibraryCallsTest
     @Test
     void shouldKeepAStoreUsableUnderInterrupts()
     {
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         final Set<Result> failures = EnumSet.noneOf(Result.class);
         final AtomicInteger calls = new AtomicInteger();
         underInterrupts(() ->
@@ -256,7 +259,7 @@ class LibraryCallsTest
     @Test
     void shouldEndAStoresWaitsByAnInterruptOrAClose() throws Exception
     {
-        final BelayStore store = kv.connect(kv.context(STORE).copy("absent").timeoutNs(HOUR_NS));
+        final BelayStore store = cluster.stores().connect(cluster.stores().context(STORE).copy("absent").timeoutNs(HOUR_NS));
         assertEquals(0, Blocked.in("idle", () -> store.await(HOUR_NS)).interrupt());
 
         final Blocked<Exception> first =
@@ -294,13 +297,13 @@ class LibraryCallsTest
     @Test
     void shouldRefuseASecondThreadButLetItClose() throws Exception
     {
-        final BelayClient client = kv.cluster.connect(ALPHA);
+        final BelayClient client = cluster.connect(ALPHA);
         final Market market = client.market(BTC);
         final BelayReader reader = BelayReader.connect(reader().liveOnly(true));
         final Blocked<Integer> appending = Blocked.in("idle", () -> client.await(HOUR_NS));
-        KvSite.assertRefused(IllegalStateException.class, "thread 'trading'", () -> market.append(new UnsafeBuffer(), 0, 0));
+        Failures.assertRefused(IllegalStateException.class, "thread 'trading'", () -> market.append(new UnsafeBuffer(), 0, 0));
         final Blocked<Integer> reading = Blocked.in("idle", () -> reader.await((frame) -> {}, 1, HOUR_NS));
-        KvSite.assertRefused(IllegalStateException.class, "thread 'trading'", () -> reader.poll((frame) -> {}, 1));
+        Failures.assertRefused(IllegalStateException.class, "thread 'trading'", () -> reader.poll((frame) -> {}, 1));
 
         client.close();
         reader.close();
@@ -313,7 +316,7 @@ class LibraryCallsTest
     @Test
     void shouldTellPausedProcessesThatTheyWerePaused() throws IOException
     {
-        final String driver = kv.cluster.aeronDirectory();
+        final String driver = cluster.aeronDirectory();
         final String endpoint = "127.0.0.1:" + UdpPorts.free();
         try (Child server = Child.belay("serve", "--aeron-dir", driver, "--listen", endpoint);
             Child program = Child.start(Child.java(PausedProgram.class.getName(), driver, STORE).redirectErrorStream(true));

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,7 +34,7 @@ import io.belay.files.FilesDirectory;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.AnnouncementLog;
 import io.belay.files.pull.DownloadCounter;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.support.lock.LivenessLocks;
@@ -79,17 +79,17 @@ class MetricsPageTest
     @Test
     void shouldListEachMetricThatTheExporterWrites() throws IOException
     {
-        final Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+        final Cluster cluster = Cluster.withDriver(directory).withStore(Cluster.STORE)
             .with("belay.markets", BTC + ",limits,spare," + CountingMachine.MARKET)
             .with("belay.kv.limits.markets", "limits,spare");
         closeables.push(cluster);
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);
         owner.awaitOwner(BTC, 2);
-        cluster.withCoordinators(1).startCoordinator("c1");
+        cluster.withCoordinators(1).coordinators().start("c1");
         closeables.push(
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));
-        closeables.push(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
+        cluster.stores().serve(ALPHA);
         closeables.push(stores);
         closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, ALPHA)));
         reportOldBackup(owner.directory());

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.system.Programs.MONITORING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
@@ -140,20 +141,20 @@ class MetricsTest
     void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
     {
         // Beta owns the markets of the store and the state machine, so that alpha acknowledges only the ten appends.
-        startPair(KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+        startPair(Cluster.withDriver(directory).withStore(Cluster.STORE)
             .with("belay.markets", BTC + ",limits,spare,ORDERS").with("belay.kv.limits.markets", "limits,spare")
             .with("belay.market.ORDERS.owner", BETA).with("belay.market.ORDERS.standby", ALPHA)
             .with("belay.market.spare.owner", BETA).with("belay.market.spare.standby", ALPHA)
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
-        closeables.push(KvSite.serve(cluster.properties(BETA), (message) -> { }));
+        cluster.stores().serve(BETA);
         closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, BETA)));
         final Child redis =
-            Child.belay("redis", "--listen", "0", "--aeron-dir", cluster.aeronDirectory(), "--store", KvSite.STORE);
+            Child.belay("redis", "--listen", "0", "--aeron-dir", cluster.aeronDirectory(), "--store", Cluster.STORE);
         closeables.push(redis);
         final String redisAddress = redis.awaitLine("READY").output().replaceFirst("(?s).*address=(\\S+).*", "$1");
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1");
-        cluster.withCoordinators(1).startCoordinator("c1");
+        cluster.withCoordinators(1).coordinators().start("c1");
         final String reader = "{node=\"alpha\",reader=\"" + READER.replace("\\", "\\\\").replace("\"", "\\\"") + "\"} ";
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",
             "belay_ack_duration_seconds_bucket{node=\"alpha\",le=\"8.589934592\"} 10",

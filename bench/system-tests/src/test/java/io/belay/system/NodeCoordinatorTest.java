@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,8 +28,8 @@ import io.aeron.cluster.ClusterControl;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
-import io.belay.node.Cluster;
-import io.belay.node.CoordinatorConfig;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeCoordinator;
 import io.belay.node.NodeFailure;
@@ -77,16 +77,6 @@ class NodeCoordinatorTest
         return cluster.withCoordinators(1).with(MEMBER, "c1").with("belay.market.w", "1").with("belay.market.standby", "none");
     }
 
-    private static GroupMembers membersOf(final Cluster cluster)
-    {
-        return GroupMembers.parse(cluster.get(CoordinatorConfig.MEMBERS));
-    }
-
-    private static Coordinator coordinator(final Cluster cluster, final String name, final Path directory)
-    {
-        return Cluster.coordinator(membersOf(cluster), name, directory);
-    }
-
     private static void assertRefused(final String why, final Cluster cluster)
     {
         final NodeRefusedException refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA));
@@ -117,7 +107,7 @@ class NodeCoordinatorTest
     void shouldRefuseToStartWhereItsCoordinatorCannotRun() throws Exception
     {
         final Cluster cluster = opened(solo(Cluster.withDriver(directory)));
-        final int port = membersOf(cluster).all().get(0).port() + 2;
+        final int port = cluster.coordinators().members().all().get(0).port() + 2;
         try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))
         {
             assertRefused("cannot listen at UDP port " + taken.getLocalPort(), cluster);
@@ -125,10 +115,10 @@ class NodeCoordinatorTest
 
         final Path elsewhere = directory.resolve("c1");
         cluster.with(DIRECTORY, elsewhere.toString());
-        try (Coordinator other = coordinator(cluster, "c1", elsewhere))
+        try (Coordinator other = cluster.coordinators().start("c1", elsewhere))
         {
             assertRefused(elsewhere + " is in use by a running coordinator", cluster);
-            assertEquals(membersOf(cluster).all().get(0).toString(), other.toString());
+            assertEquals(cluster.coordinators().members().all().get(0).toString(), other.toString());
         }
 
         final Path ofAnother = directory.resolve("c9");
@@ -165,7 +155,7 @@ class NodeCoordinatorTest
     @Test
     void shouldSayThatItsCoordinatorCannotStartWhateverIsThrown() throws IOException
     {
-        final Cluster cluster = opened(solo(new Cluster(directory)));
+        final Cluster cluster = opened(solo(Cluster.withoutDriver(directory)));
         final Path archive = Files.createDirectories(cluster.directoryOf(ALPHA).resolve("coordinator/archive"));
         Files.createSymbolicLink(archive.resolve("archive.catalog"), directory.resolve("gone/archive.catalog"));
         final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -198,7 +188,7 @@ class NodeCoordinatorTest
     {
         final Cluster cluster = opened(Cluster.withDriver(directory)).withCoordinators(3)
             .with("belay.market.standby.lost", "ARBITER").with("belay.market.degrade.after", "300ms");
-        closeables.push(coordinator(cluster, "c3", directory.resolve("c3")));
+        closeables.push(cluster.coordinators().start("c3", directory.resolve("c3")));
         final RunningNode alpha = cluster.with(MEMBER, "c1").start(ALPHA);
         final RunningNode beta = cluster.with(MEMBER, "c2").start(BETA);
         alpha.awaitOwner(BTC, 2);
@@ -231,7 +221,7 @@ class NodeCoordinatorTest
     @Test
     void shouldGoOnWhileTheNodeHasNoDriverAndBearAKill() throws IOException
     {
-        final Cluster cluster = opened(solo(new Cluster(directory)))
+        final Cluster cluster = opened(solo(Cluster.withoutDriver(directory)))
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "1h");
         final Child driver = belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY");
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");

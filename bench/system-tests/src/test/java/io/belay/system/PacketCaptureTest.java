@@ -21,6 +21,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.belay.driver.SecretFile;
+import io.belay.fixture.Child;
 import io.belay.node.runtime.NodeStreams;
 import io.belay.transport.RemoteNode;
 import org.junit.jupiter.api.Assumptions;

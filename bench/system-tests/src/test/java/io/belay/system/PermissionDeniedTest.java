@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.status.NodeMarkFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

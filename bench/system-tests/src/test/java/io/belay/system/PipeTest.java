@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.cli.Belay;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.wire.Entry;
 import org.junit.jupiter.api.AfterEach;

@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Machines.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -29,8 +29,8 @@ import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
-import io.belay.node.Cluster;
-import io.belay.node.Machines;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeFailure;
 import io.belay.node.RunningNode;
@@ -57,28 +57,28 @@ class PrivateDriverTest
 
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
 
     private void prepare(final DriverConfig drivers)
     {
-        machines = new Machines(directory, drivers);
-        machines.cluster.with("belay.driver.profile", "frugal");
+        cluster = Cluster.onMachines(directory, drivers)
+            .with("belay.driver.profile", "frugal");
     }
 
     @AfterEach
     void stop()
     {
-        machines.close();
+        cluster.close();
     }
 
     private Path privateDirectory()
     {
-        return Path.of(machines.driver(ALPHA), "belay-node-1.driver");
+        return Path.of(cluster.machine(ALPHA).aeronDirectory(), "belay-node-1.driver");
     }
 
     private InetSocketAddress address(final String key)
     {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), new Endpoint(key, machines.cluster.get(key)).port());
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), new Endpoint(key, cluster.get(key)).port());
     }
 
     private static void assertFallsBack(final RunningNode node, final String reason)
@@ -92,13 +92,13 @@ class PrivateDriverTest
     void shouldEncryptWhenOnlyTheMachinesDriverIsGivenTheSecret(final String obstacle, final String reason) throws IOException
     {
         prepare(FRUGAL);
-        machines.writeSecrets(ALPHA, SecretFile.newSecret());
-        machines.writeSecrets("other", "plain");
-        final Path published = Path.of(machines.driver(ALPHA), "belay-driver.properties");
+        cluster.machine(ALPHA).writeSecrets(SecretFile.newSecret());
+        cluster.machine("other").writeSecrets("plain");
+        final Path published = Path.of(cluster.machine(ALPHA).aeronDirectory(), "belay-driver.properties");
         switch (obstacle)
         {
             case "older driver" -> Files.delete(published);
-            case "missing file" -> Files.delete(machines.secretFile(ALPHA));
+            case "missing file" -> Files.delete(cluster.machine(ALPHA).secretFile());
             case "other file" ->
                 Files.writeString(published, Files.readString(published).replace("alpha.secret", "other.secret"));
             default -> assertFalse(SecretFile.containsSecret(Files.readString(published)));
@@ -106,7 +106,7 @@ class PrivateDriverTest
 
         try (DatagramSocket beta = new DatagramSocket(address("belay.node.beta.endpoint")))
         {
-            final RunningNode alpha = machines.start(ALPHA, LinkConfig.FILE_KEY, "");
+            final RunningNode alpha = cluster.start(ALPHA, LinkConfig.FILE_KEY, "");
             final DatagramPacket first = new DatagramPacket(new byte[2048], 2048);
             beta.receive(first);
 
@@ -120,10 +120,10 @@ class PrivateDriverTest
     void shouldUseTheMachinesDriverIfThatIsInAnotherNetworkNamespace() throws IOException
     {
         prepare(FRUGAL);
-        final Path published = Path.of(machines.driver(ALPHA), "belay-driver.properties");
+        final Path published = Path.of(cluster.machine(ALPHA).aeronDirectory(), "belay-driver.properties");
         Files.writeString(published, Files.readString(published).replaceFirst(":\\[\\d+]", ":[1]"));
 
-        assertFallsBack(machines.start(ALPHA), "network namespace is net:[1]");
+        assertFallsBack(cluster.start(ALPHA), "network namespace is net:[1]");
     }
 
     @Test
@@ -132,7 +132,7 @@ class PrivateDriverTest
         final int port = UdpPorts.free(2);
         prepare(FRUGAL.with(Configuration.SENDER_WILDCARD_PORT_RANGE_PROP_NAME, port + " " + (port + 1), "test"));
 
-        assertFallsBack(machines.start(ALPHA), "cannot share the ports of aeron.sender.wildcard.port.range");
+        assertFallsBack(cluster.start(ALPHA), "cannot share the ports of aeron.sender.wildcard.port.range");
     }
 
     @ParameterizedTest
@@ -140,7 +140,7 @@ class PrivateDriverTest
     void shouldUseTheMachinesDriverWithoutAWarningWhereConfigured(final String mode, final String key, final String value)
     {
         prepare(FRUGAL.with(Configuration.THREADING_MODE_PROP_NAME, mode, "test"));
-        final RunningNode alpha = machines.start(ALPHA, key, value);
+        final RunningNode alpha = cluster.start(ALPHA, key, value);
 
         assertFalse(alpha.node().hasPrivateDriver() || Files.exists(privateDirectory()));
         assertFalse(alpha.err().contains("private"), alpha::err);
@@ -150,7 +150,7 @@ class PrivateDriverTest
     void shouldCopyTheTuningOfTheMachinesDriverAndRemoveItsDirectoryAtTheEnd()
     {
         prepare(FRUGAL.with(Configuration.CLIENT_LIVENESS_TIMEOUT_PROP_NAME, "13s", "test"));
-        final RunningNode alpha = machines.start(ALPHA);
+        final RunningNode alpha = cluster.start(ALPHA);
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(privateDirectory().toString())))
         {
             assertEquals(TimeUnit.SECONDS.toNanos(13), aeron.context().interServiceTimeoutNs());
@@ -164,9 +164,9 @@ class PrivateDriverTest
     void shouldAddTheRefusedDatagramsOfBothDriversSinceTheNodeStarted() throws IOException
     {
         prepare(FRUGAL);
-        machines.writeSecrets(ALPHA, SecretFile.newSecret());
-        machines.cluster.with("belay.node.alpha.clients", "127.0.0.1:" + UdpPorts.free());
-        final RunningNode alpha = machines.start(ALPHA);
+        cluster.machine(ALPHA).writeSecrets(SecretFile.newSecret());
+        cluster.with("belay.node.alpha.clients", "127.0.0.1:" + UdpPorts.free());
+        final RunningNode alpha = cluster.start(ALPHA);
         try (DatagramSocket socket = new DatagramSocket())
         {
             for (final String port : List.of("endpoint", "endpoint", "clients"))
@@ -178,7 +178,7 @@ class PrivateDriverTest
         Await.until("all are counted", () -> 3 == alpha.status().value(NodeCounters.NodeField.LINK_PLAIN), alpha::status);
 
         alpha.close();
-        final RunningNode again = machines.start(ALPHA);
+        final RunningNode again = cluster.start(ALPHA);
         Await.until("links are shown", () -> 0 < again.status().value(NodeCounters.NodeField.LINK_SEALED), again::status);
         assertEquals(0, again.status().value(NodeCounters.NodeField.LINK_PLAIN));
     }
@@ -187,11 +187,12 @@ class PrivateDriverTest
     void shouldAcceptTheLongestFrameAsSoonAsThePreviousOneIsDurable()
     {
         prepare(FRUGAL);
-        machines.start(BETA);
-        machines.start(ALPHA).awaitOwner(BTC, 2);
+        cluster.start(BETA);
+        cluster.start(ALPHA).awaitOwner(BTC, 2);
         final List<Boolean> outcomes = new ArrayList<>();
-        final BelayClient client = machines.opened(
-            BelayClient.connect(machines.clientOn(ALPHA).outcomeHandler((outcome) -> outcomes.add(outcome.isDurable()))));
+        final BelayClient client = cluster.closeLater(
+            BelayClient.connect(
+                cluster.machine(ALPHA).clientContext().outcomeHandler((outcome) -> outcomes.add(outcome.isDurable()))));
         final Market market = client.market(BTC);
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[Cluster.FRAME_LENGTH_MAX]);
         for (int i = 0; i < 16; i++)
@@ -207,7 +208,7 @@ class PrivateDriverTest
     void shouldFailLikeAnyLossOfADriverWhenItsDirectoryIsDeleted()
     {
         prepare(FRUGAL);
-        final RunningNode alpha = machines.start(ALPHA);
+        final RunningNode alpha = cluster.start(ALPHA);
         IoUtil.delete(privateDirectory().toFile(), false);
 
         Await.until("the node fails", () -> null != alpha.failure(), alpha::err);
@@ -220,18 +221,19 @@ class PrivateDriverTest
     void shouldReplaceAKilledNodeAndKeepItsClient(final boolean wasPrivate) throws IOException
     {
         prepare(FRUGAL.with(Configuration.TIMER_INTERVAL_PROP_NAME, wasPrivate ? "100ms" : "4900ms", "test"));
-        machines.start(BETA);
-        final Child killed = machines.opened(Child.belay("node", machines.cluster.file(ALPHA).toString(),
-            "-Daeron.dir=" + machines.driver(ALPHA), "-Dbelay.driver.private=" + wasPrivate)).awaitLine("READY");
+        cluster.start(BETA);
+        final Child killed = cluster.children().belay("node", cluster.file(ALPHA).toString(),
+            "-Daeron.dir=" + cluster.machine(ALPHA).aeronDirectory(), "-Dbelay.driver.private=" + wasPrivate).awaitLine("READY");
         assertTrue(killed.output().contains(wasPrivate ? " linkDriver=private " : " linkDriver=shared "), killed::output);
         final Market market =
-            machines.opened(BelayClient.connect(machines.clientOn(ALPHA).resendBufferLength(1 << 21))).market(BTC);
+            cluster.closeLater(BelayClient.connect(cluster.machine(ALPHA).clientContext().resendBufferLength(1 << 21)))
+                .market(BTC);
         final UnsafeBuffer frame = new UnsafeBuffer(new byte[8]);
         assertEquals(1, market.appendAndAwait(frame, 0, 8).txid());
         killed.kill();
         final Path leftover = Files.createFile(Files.createDirectories(privateDirectory()).resolve("old.logbuffer"));
 
-        assertTrue(machines.start(ALPHA).node().hasPrivateDriver());
+        assertTrue(cluster.start(ALPHA).node().hasPrivateDriver());
         assertFalse(Files.exists(leftover));
         assertEquals(2, market.appendAndAwait(frame, 0, 8).txid());
     }

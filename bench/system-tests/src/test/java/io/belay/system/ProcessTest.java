@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,9 +19,10 @@ import java.util.regex.Pattern;
 
 import io.aeron.Aeron;
 import io.belay.client.BelayClient;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.journal.JournalFiles;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.RefusingKernel;
@@ -73,7 +74,7 @@ class ProcessTest
     /** One node that needs no other. */
     private Cluster solo()
     {
-        final Cluster cluster = new Cluster(directory)
+        final Cluster cluster = Cluster.withoutDriver(directory)
             .with("belay.markets", SOLO).with("belay.market.w", "1").with("belay.market.standby", "")
             .with("aeron.dir", directory.resolve("aeron").toString());
         closeables.push(cluster);
@@ -271,7 +272,7 @@ class ProcessTest
     @Test
     void shouldStoreEachLineOnceWhenTheStandbyGoesOnInPlaceOfTheKilledOwner() throws IOException
     {
-        final Cluster cluster = new Cluster(directory)
+        final Cluster cluster = Cluster.withoutDriver(directory)
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.market.failover.after", "500ms");
         closeables.push(cluster);
         driver(cluster, "14s");
@@ -326,7 +327,7 @@ class ProcessTest
     @Test
     void shouldGoOnWithTheSameDriverWhenThatWasNotRunWhileClientsComeAndGo() throws IOException
     {
-        final Cluster cluster = new Cluster(directory)
+        final Cluster cluster = Cluster.withoutDriver(directory)
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "2s");
         closeables.push(cluster);
         final Child driver = driver(cluster);
@@ -380,7 +381,7 @@ class ProcessTest
     @Test
     void shouldSayThatTheOwnerIsSilentLongBeforeTheDriverMissesIt()
     {
-        final Cluster cluster = new Cluster(directory).with("aeron.dir", directory.resolve("aeron").toString());
+        final Cluster cluster = Cluster.withoutDriver(directory).with("aeron.dir", directory.resolve("aeron").toString());
         closeables.push(cluster);
         belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=60s",
             "-D", "aeron.publication.unblock.timeout=90s").awaitLine("READY");

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.system.Programs.MONITORING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -30,7 +30,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
@@ -159,7 +160,7 @@ class PrometheusTest
         final RunningNode alpha = cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
         alpha.awaitOwner(BTC, 2);
-        closedLater(KvSite.serve(cluster.properties(ALPHA), (message) -> { }));
+        cluster.stores().serve(ALPHA);
         closedLater(CountingMachine.startPrimary(CountingMachine.at(cluster, ALPHA)));
         closedLater(
             BelayReader.connect(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).name("risk")));

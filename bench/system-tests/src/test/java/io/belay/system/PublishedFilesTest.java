@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -38,7 +41,7 @@ class PublishedFilesTest
     @TempDir
     private Path directory;
     private Path source;
-    private Site site;
+    private Cluster cluster;
 
     @BeforeEach
     void prepare() throws IOException
@@ -49,19 +52,19 @@ class PublishedFilesTest
         final byte[] large = new byte[5_000_000];
         new Random(34).nextBytes(large);
         Files.write(source.resolve("2026/ticks"), large);
-        site = new Site(directory);
-        site.cluster.with("belay.markets", BTC + ",files").with(FilesKeys.MARKET, "files");
+        cluster = Cluster.withDriver(directory).withFiles()
+            .with("belay.markets", BTC + ",files").with(FilesKeys.MARKET, "files");
     }
 
     @AfterEach
     void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private Path folderOf(final String machine)
     {
-        return site.cluster.directoryOf(machine).resolve("files");
+        return cluster.directoryOf(machine).resolve("files");
     }
 
     private void assertHasAll(final String machine) throws IOException
@@ -77,10 +80,10 @@ class PublishedFilesTest
 
     private Child addAtAlpha()
     {
-        site.startNodes();
-        final Child process = site.runFiles(ALPHA);
-        expect(0, "added name=\"rates/empty\" bytes=0", site.files(ALPHA, "add", source));
-        expect(0, "files=3 missing=0", site.files(ALPHA, "pull"));
+        cluster.startNodes();
+        final Child process = cluster.files().start(ALPHA);
+        expect(0, "added name=\"rates/empty\" bytes=0", cluster.files().command(ALPHA, "add", source));
+        expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
 
         return process;
     }
@@ -88,36 +91,38 @@ class PublishedFilesTest
     @Test
     void shouldRefuseNamesThatLeaveTheFolderOrClashAndAnnounceNoneOfTheBatch() throws IOException
     {
-        expect(2, "is not in belay.markets", site.files(ALPHA, "list", "-Dbelay.files.market=other"));
-        expect(6, "has never run in", site.files(ALPHA, "add", source));
+        expect(2, "is not in belay.markets", cluster.files().command(ALPHA, "list", "-Dbelay.files.market=other"));
+        expect(6, "has never run in", cluster.files().command(ALPHA, "add", source));
         addAtAlpha();
 
         for (final String name : List.of("/etc/passwd", "../up", "a//b", "a\0b", ".belay/lock", "RATES/EMPTY", "rates"))
         {
-            expect(2, "belay: '", site.files(ALPHA, "add", source.resolve("empty"), "--as", name));
+            expect(2, "belay: '", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", name));
         }
 
-        expect(2, "is not a published file", site.files(ALPHA, "rm", "rates/empty", "unknown"));
-        expect(6, "no such file or directory", site.files(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
-        expect(2, "other machines cannot download", site.files(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
-        expect(2, "differs only by case", site.files(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));
-        expect(2, "contains no files", site.files(ALPHA, "add", source, Files.createDirectory(directory.resolve("unmounted"))));
-        expect(2, "belay.files.pull.workers", site.files(ALPHA, "list", "-Dbelay.files.pull.workers=0"));
-        Files.createSymbolicLink(source.resolve("link"), site.cluster.file(ALPHA));
-        expect(6, "is a symbolic link", site.files(ALPHA, "add", source, "--as", "again"));
-        expect(0, "files=3 missing=0", site.files(ALPHA, "pull"));
+        expect(2, "is not a published file", cluster.files().command(ALPHA, "rm", "rates/empty", "unknown"));
+        expect(6, "no such file or directory",
+            cluster.files().command(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
+        expect(2, "other machines cannot download", cluster.files().command(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
+        expect(2, "differs only by case", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));
+        expect(2, "contains no files",
+            cluster.files().command(ALPHA, "add", source, Files.createDirectory(directory.resolve("unmounted"))));
+        expect(2, "belay.files.pull.workers", cluster.files().command(ALPHA, "list", "-Dbelay.files.pull.workers=0"));
+        Files.createSymbolicLink(source.resolve("link"), cluster.file(ALPHA));
+        expect(6, "is a symbolic link", cluster.files().command(ALPHA, "add", source, "--as", "again"));
+        expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
     }
 
     @Test
     void shouldPullFromWhoeverHasThemMendDamageAndRemoveEverywhere() throws IOException
     {
         final Child origin = addAtAlpha();
-        site.runFiles(BETA);
-        expect(0, "\"complete\":true", site.files(BETA, "pull", "--format", "json"));
+        cluster.files().start(BETA);
+        expect(0, "\"complete\":true", cluster.files().command(BETA, "pull", "--format", "json"));
         assertHasAll(BETA);
 
         origin.kill();
-        final String metrics = Site.belay("metrics", "--once", site.alpha.directory(), site.beta.directory()).out();
+        final String metrics = Commands.belay("metrics", "--once", cluster.alpha().directory(), cluster.beta().directory()).out();
         assertTrue(Stream.of("puller_up{node=\"alpha\"} 0", "pulled_total{node=\"beta\"} 2", "complete{node=\"beta\"} 1")
             .allMatch((sample) -> metrics.contains("\nbelay_files_" + sample + '\n')), metrics);
         assertFalse(metrics.contains("belay_files_complete{node=\"alpha\"}"), metrics);
@@ -125,15 +130,16 @@ class PublishedFilesTest
         final FileTime time = Files.getLastModifiedTime(ticks);
         Files.setLastModifiedTime(Files.write(ticks, new byte[5_000_000]), time);
         Files.delete(folderOf(ALPHA).resolve("rates/empty"));
-        expect(3, "damaged=1 good=1 missing=1", site.files(ALPHA, "verify"));
-        expect(0, "pulled=1", site.files(ALPHA, "pull"));
+        expect(3, "damaged=1 good=1 missing=1", cluster.files().command(ALPHA, "verify"));
+        expect(0, "pulled=1", cluster.files().command(ALPHA, "pull"));
         assertHasAll(ALPHA);
-        expect(0, "good=3", site.files(ALPHA, "verify"));
+        expect(0, "good=3", cluster.files().command(ALPHA, "verify"));
 
-        expect(0, "removed name=\"rates/2026/ticks\"", site.files(BETA, "rm", "rates/2026"));
+        expect(0, "removed name=\"rates/2026/ticks\"", cluster.files().command(BETA, "rm", "rates/2026"));
         for (final String machine : List.of(ALPHA, BETA))
         {
-            Await.until("it is gone", () -> site.files(machine, "pull").out().contains("files=2 missing=0"), site::said);
+            Await.until("it is gone", () -> cluster.files().command(machine, "pull").out().contains("files=2 missing=0"),
+                cluster::log);
             assertFalse(Files.exists(folderOf(machine).resolve("rates/2026")));
         }
     }
@@ -144,18 +150,19 @@ class PublishedFilesTest
         addAtAlpha();
         for (final String name : List.of("Zürich.csv", "say \"hi\"", "a\u202Eb", "-n", "@pom.xml", "Ame\u0301lie"))
         {
-            expect(0, "added", site.files(ALPHA, "add", source.resolve("empty"), "--as=" + name));
+            expect(0, "added", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as=" + name));
         }
 
-        site.files(ALPHA, "pull"); // This JVM's locale may be unable to store the names, but they are listed all the same.
-        expect(0, "removed", site.files(ALPHA, "rm", "Amélie"));
-        final String listed = expect(0, "name=\"Zürich.csv\"", site.files(ALPHA, "list")).out();
-        final String[] command = Stream.concat(Stream.of("files", "rm", "--config", site.cluster.file(ALPHA).toString(), "--"),
+        cluster.files().command(ALPHA,
+            "pull"); // This JVM's locale may be unable to store the names, but they are listed all the same.
+        expect(0, "removed", cluster.files().command(ALPHA, "rm", "Amélie"));
+        final String listed = expect(0, "name=\"Zürich.csv\"", cluster.files().command(ALPHA, "list")).out();
+        final String[] command = Stream.concat(Stream.of("files", "rm", "--config", cluster.file(ALPHA).toString(), "--"),
             Pattern.compile("name=\"(.*)\" bytes=").matcher(listed).results().map((match) -> match.group(1))
                 .filter((name) -> !name.startsWith("Ame"))).toArray(String[]::new);
-        site.start(command).awaitLine("removed name=\"Z");
+        cluster.children().belay(command).awaitLine("removed name=\"Z");
 
-        expect(0, "files=0 missing=0", site.files(ALPHA, "pull"));
+        expect(0, "files=0 missing=0", cluster.files().command(ALPHA, "pull"));
     }
 
     /** Retention deletes the announcements before the cold tier is enabled, so only the market's snapshot has them. */
@@ -164,31 +171,33 @@ class PublishedFilesTest
     {
         Files.setPosixFilePermissions(source.resolve("eur rates.csv"), PosixFilePermissions.fromString("rwx------"));
         Files.createDirectory(source.resolve("unused"));
-        site.cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.with("belay.journal.retention.bytes", "4m");
         addAtAlpha().kill(); // A snapshot stored during the appends could be renewed, which would add a frame.
-        final long txid = site.append(ALPHA, 16, 900_000);
-        site.awaitRetired(site.alpha, 4);
-        site.snapshot(txid);
-        final Child early = site.runFiles(ALPHA);
-        Await.until("the files market has a snapshot", () -> 0 == Site.belay("restore", site.alpha.directory(), "--market",
-            "files", "--out", directory.resolve("state")).code(), site::said);
+        final long txid = cluster.market(BTC).append(ALPHA, 16, 900_000);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
+        cluster.market(BTC).snapshot(ALPHA, txid);
+        final Child early = cluster.files().start(ALPHA);
+        Await.until("the files market has a snapshot",
+            () -> 0 == Commands.belay("restore", cluster.alpha().directory(), "--market",
+            "files", "--out", directory.resolve("state")).code(), cluster::log);
         early.kill();
 
         final Path cold = Files.createDirectory(directory.resolve("cold"));
         final String setting = "-D" + FilesKeys.COLD + "=" + cold;
-        site.runFiles(ALPHA, setting);
-        expect(0, "skipping the empty directory", site.files(ALPHA, "add", source, "--as", "later"));
+        cluster.files().start(ALPHA, setting);
+        expect(0, "skipping the empty directory", cluster.files().command(ALPHA, "add", source, "--as", "later"));
         Await.until("the cold tier has everything", () -> 2 == Stream.ofNullable(cold.resolve("announced").toFile().list())
-            .flatMap(Stream::of).count() && Site.belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run").out()
-            .matches("(?s).*BTC-USD [^\n]*fromSnapshot=true.*files [^\n]*storedTxid=7 [^\n]*fromSnapshot=true.*"), site::said);
-        site.burn();
+            .flatMap(Stream::of).count() &&
+            Commands.belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run").out()
+            .matches("(?s).*BTC-USD [^\n]*fromSnapshot=true.*files [^\n]*storedTxid=7 [^\n]*fromSnapshot=true.*"), cluster::log);
+        cluster.destroySite();
 
         expect(0, "rebuilt files",
-            Site.belay("rebuild", site.cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
-        site.cluster.start(ALPHA).awaitOwner("files", 1);
-        expect(0, "from_cold_tier=4", site.files(ALPHA, "pull", setting));
+            Commands.belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
+        cluster.start(ALPHA).awaitOwner("files", 1);
+        expect(0, "from_cold_tier=4", cluster.files().command(ALPHA, "pull", setting));
         assertHasAll(ALPHA);
-        expect(0, "origin=\"alpha\" mode=700", site.files(ALPHA, "list"));
+        expect(0, "origin=\"alpha\" mode=700", cluster.files().command(ALPHA, "list"));
         assertEquals(PosixFilePermissions.fromString("rwx------"),
             Files.getPosixFilePermissions(folderOf(ALPHA).resolve("rates/eur rates.csv")));
     }
@@ -198,31 +207,32 @@ class PublishedFilesTest
     {
         addAtAlpha().kill();
 
-        expect(1, "missing=2 running=true caughtUp=true complete=false", site.files(BETA, "pull"));
-        expect(0, "missing name=\"rates/2026/ticks\"", site.files(BETA, "list"));
+        expect(1, "missing=2 running=true caughtUp=true complete=false", cluster.files().command(BETA, "pull"));
+        expect(0, "missing name=\"rates/2026/ticks\"", cluster.files().command(BETA, "list"));
 
-        site.runFiles(BETA, "-Dbelay.files.dir=" + directory.resolve("elsewhere"));
-        Await.until("the metrics follow the puller", () -> Site.belay("metrics", "--once", site.beta.directory()).out()
-            .contains("belay_files_puller_up{node=\"beta\"} 1"), site::said);
+        cluster.files().start(BETA, "-Dbelay.files.dir=" + directory.resolve("elsewhere"));
+        Await.until("the metrics follow the puller", () -> Commands.belay("metrics", "--once", cluster.beta().directory()).out()
+            .contains("belay_files_puller_up{node=\"beta\"} 1"), cluster::log);
     }
 
     @Test
     void shouldGiveAThirdMachineAllFilesThoughRetentionHasDeletedTheirAnnouncements() throws IOException
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.with("belay.journal.retention.bytes", "4m");
         addAtAlpha();
-        site.append(ALPHA, 16, 900_000);
-        site.awaitRetired(site.alpha, 4);
+        cluster.market(BTC).append(ALPHA, 16, 900_000);
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
         final String server = "127.0.0.1:" + UdpPorts.free();
-        site.start("serve", "--listen", server, "--aeron-dir", site.cluster.aeronDirectory(), "--node", ALPHA).awaitLine("READY");
-        expect(2, "belay.files.from", site.files(GAMMA, "pull"));
+        cluster.children().belay("serve", "--listen", server, "--aeron-dir", cluster.aeronDirectory(), "--node",
+            ALPHA).awaitLine("READY");
+        expect(2, "belay.files.from", cluster.files().command(GAMMA, "pull"));
 
-        site.runFiles(GAMMA, "-Dbelay.files.from=" + server, "-Daeron.dir=");
-        expect(0, "files=3 missing=0", site.files(GAMMA, "pull", "-Dbelay.files.from=" + server));
+        cluster.files().start(GAMMA, "-Dbelay.files.from=" + server, "-Daeron.dir=");
+        expect(0, "files=3 missing=0", cluster.files().command(GAMMA, "pull", "-Dbelay.files.from=" + server));
         Files.writeString(source.resolve("empty"), "no more");
-        expect(0, "bytes=7", site.files(ALPHA, "add", source.resolve("empty"), "--as", "rates/empty"));
+        expect(0, "bytes=7", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", "rates/empty"));
 
-        Await.until("the new bytes are there", () -> 7 == folderOf(GAMMA).resolve("rates/empty").toFile().length(), site::said);
+        Await.until("the new bytes are there", () -> 7 == folderOf(GAMMA).resolve("rates/empty").toFile().length(), cluster::log);
         assertHasAll(GAMMA);
     }
 }

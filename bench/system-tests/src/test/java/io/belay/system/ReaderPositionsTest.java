@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Machines.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -25,17 +25,16 @@ import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
-import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.MarketExtent;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import io.belay.fanout.ResumeFile;
 import io.belay.fanout.WhenGone;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
-import io.belay.node.JournalContent;
-import io.belay.node.Machines;
 import io.belay.node.NodeConfig;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
@@ -59,7 +58,7 @@ class ReaderPositionsTest
 
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
     private RunningNode alpha;
     private BelayClient client;
     private Path file;
@@ -68,19 +67,19 @@ class ReaderPositionsTest
     @AfterEach
     void stop()
     {
-        machines.close();
+        cluster.close();
     }
 
     private void start(final String... settings)
     {
         file = directory.resolve("place");
-        machines = new Machines(directory, DriverConfig.embedded());
-        machines.cluster.with("belay.markets", BTC + "," + ETH);
-        machines.start(BETA);
-        alpha = machines.start(ALPHA, settings);
+        cluster = Cluster.onMachines(directory)
+            .with("belay.markets", BTC + "," + ETH);
+        cluster.start(BETA);
+        alpha = cluster.start(ALPHA, settings);
         alpha.awaitLive(BTC);
         alpha.awaitLive(ETH);
-        client = machines.opened(BelayClient.connect(machines.clientOn(ALPHA)));
+        client = cluster.closeLater(BelayClient.connect(cluster.machine(ALPHA).clientContext()));
     }
 
     /** Answers a time that lies behind these frames, and not behind later ones. */
@@ -105,12 +104,13 @@ class ReaderPositionsTest
 
     private BelayReader.Context local()
     {
-        return new BelayReader.Context().aeronDirectoryName(machines.driver(ALPHA));
+        return new BelayReader.Context().aeronDirectoryName(cluster.machine(ALPHA).aeronDirectory());
     }
 
     private CommandRun run(final String line)
     {
-        return CommandRun.of(Stream.concat(Stream.of(line.split(" ")), Stream.of("--aeron-dir", machines.driver(ALPHA)))
+        return CommandRun.of(
+            Stream.concat(Stream.of(line.split(" ")), Stream.of("--aeron-dir", cluster.machine(ALPHA).aeronDirectory()))
             .map((word) -> "FILE".equals(word) ? file.toString() : word).toArray(String[]::new));
     }
 
@@ -267,7 +267,7 @@ class ReaderPositionsTest
             places = resume.load();
         }
 
-        for (final BelayReader.Context context : List.of(local(), local().from(machines.serve(ALPHA))))
+        for (final BelayReader.Context context : List.of(local(), local().from(cluster.machine(ALPHA).serveReaders())))
         {
             context.positions(places).name("risk");
             try (BelayReader reader = connect(context, WhenGone.STOP))
@@ -317,7 +317,7 @@ class ReaderPositionsTest
             real = reader.positions().get(BTC);
         }
 
-        final String server = machines.serve(ALPHA);
+        final String server = cluster.machine(ALPHA).serveReaders();
         final ReadPosition beyondTheEnd = new ReadPosition(real.epoch(), 900, 800);
         final ReadPosition ofAnotherTime = new ReadPosition(real.epoch(), real.position(), real.txid(), real.hlc() - 1);
         for (final ReadPosition place : List.of(beyondTheEnd, ofAnotherTime))

@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,10 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.Readiness;
-import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
-import io.belay.node.Cluster;
-import io.belay.node.CoordinatorConfig;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -85,9 +83,8 @@ class ReadinessTest
     void shouldNeedAMajorityOfCoordinatorsButNotAll()
     {
         cluster.withCoordinators(3).with("belay.market.standby.lost", "ARBITER").with("belay.market.degrade.after", "5s");
-        cluster.startCoordinator("c1");
-        final Coordinator second =
-            Cluster.coordinator(GroupMembers.parse(cluster.get(CoordinatorConfig.MEMBERS)), "c2", directory.resolve("c2"));
+        cluster.coordinators().start("c1");
+        final Coordinator second = cluster.coordinators().start("c2");
         final RunningNode alpha;
         try (second)
         {

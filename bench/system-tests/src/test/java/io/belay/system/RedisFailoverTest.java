@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.driver.DriverConfig;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
-import io.belay.node.Machines;
 import io.belay.node.RunningNode;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.ClusterConfig;
@@ -39,28 +41,29 @@ class RedisFailoverTest
 
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
 
     @Test
     void shouldLoseAndDoubleNothingWhenTheOwnerIsKilled() throws IOException
     {
         assumeTrue(Files.isExecutable(Path.of(PYTHON)) && 0 == python("-c", "import redis").awaitExit(), "needs python3-redis");
-        try (Machines opened = new Machines(directory, DriverConfig.embedded()))
+        try (Cluster opened = Cluster.onMachines(directory))
         {
-            machines = opened;
-            KvSite.configure(machines.cluster, STORE).with("belay.market.failover.after", "2s");
+            cluster = opened;
+            cluster.withStore(STORE).with("belay.market.failover.after", "2s");
             Stream.of("alpha.clients", "alpha.kv", "beta.clients", "beta.kv")
-                .forEach((key) -> machines.cluster.with("belay.node." + key, ClusterConfig.freeEndpoint()));
-            final Child owner = machines.opened(Child.belay("node", config(ALPHA)));
-            Stream.of(ALPHA, BETA).forEach((node) -> machines.opened(Child.belay("kv", "serve", "--config", config(node))));
-            final RunningNode standby = machines.start(BETA);
-            final Child onOwner = gateway(ALPHA, "--from", machines.serve(ALPHA) + "," + machines.serve(BETA));
+                .forEach((key) -> cluster.with("belay.node." + key, ClusterConfig.freeEndpoint()));
+            final Child owner = cluster.children().belay("node", config(ALPHA));
+            Stream.of(ALPHA, BETA).forEach((node) -> cluster.children().belay("kv", "serve", "--config", config(node)));
+            final RunningNode standby = cluster.start(BETA);
+            final Child onOwner =
+                gateway(ALPHA, "--from", cluster.machine(ALPHA).serveReaders() + "," + cluster.machine(BETA).serveReaders());
             final Child onStandby = gateway(BETA);
             Stream.of(BTC, STORE).forEach((market) -> standby.awaitState(market, "FOLLOWING"));
             awaitReplicas();
 
             final Path killed = directory.resolve("killed");
-            final Child program = machines.opened(python(PROGRAM, killed.toString(), portOf(onOwner), portOf(onStandby)));
+            final Child program = cluster.closeLater(python(PROGRAM, killed.toString(), portOf(onOwner), portOf(onStandby)));
             Await.until("the program is writing", () -> !program.output().isEmpty(), onOwner::output);
             assertEquals("FOLLOWING", standby.market(BTC).state(), "the owner has changed before it was killed");
             owner.kill();
@@ -76,25 +79,26 @@ class RedisFailoverTest
     private void assertReportedUntilStopped(final Child onOwner, final Child onStandby)
     {
         final String up = "belay_redis_up{address=\"127.0.0.1:" + portOf(onOwner) + "\"} ";
-        expect(ExitCodes.OK, up + 1, Site.belay("metrics", "--once", "--config", config(ALPHA)));
+        expect(ExitCodes.OK, up + 1, Commands.belay("metrics", "--once", "--config", config(ALPHA)));
         onOwner.kill();
-        expect(ExitCodes.OK, up + 0, Site.belay("metrics", "--once", "--config", config(ALPHA)));
+        expect(ExitCodes.OK, up + 0, Commands.belay("metrics", "--once", "--config", config(ALPHA)));
         assertEquals(ExitCodes.TERMINATED, onStandby.terminate(), onStandby::output);
     }
 
     private void awaitReplicas()
     {
-        try (BelayStore store = BelayStore.connect(new BelayStore.Context(STORE).aeronDirectoryName(machines.driver(BETA))
-            .remote(true).timeoutNs(KvSite.TIMEOUT_NS).connectTimeoutNs(KvSite.TIMEOUT_NS)))
+        try (BelayStore store =
+            BelayStore.connect(new BelayStore.Context(STORE).aeronDirectoryName(cluster.machine(BETA).aeronDirectory())
+            .remote(true).timeoutNs(Cluster.TIMEOUT_NS).connectTimeoutNs(Cluster.TIMEOUT_NS)))
         {
-            KvSite.awaitEqual(store);
+            StoreCalls.awaitEqual(store);
         }
     }
 
     /** Writes the configuration of a machine, which names its own media driver. */
     private String config(final String node)
     {
-        return machines.cluster.with("aeron.dir", machines.driver(node)).file(node).toString();
+        return cluster.file(node).toString();
     }
 
     private Child gateway(final String node, final String... options)
@@ -102,7 +106,7 @@ class RedisFailoverTest
         final List<String> common =
             List.of("redis", "--config", config(node), "--listen", "0", "--read-markets", BTC, "--write-markets", BTC);
 
-        return machines.opened(Child.belay(Stream.concat(common.stream(), Stream.of(options)).toArray(String[]::new)));
+        return cluster.children().belay(Stream.concat(common.stream(), Stream.of(options)).toArray(String[]::new));
     }
 
     private static String portOf(final Child gateway)

@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
+import io.belay.fixture.JournalContent.Item;
 import io.belay.journal.Sha256;
-import io.belay.node.Cluster;
 import io.belay.node.CoordinatorConfig;
-import io.belay.node.JournalContent;
-import io.belay.node.JournalContent.Item;
 import io.belay.node.RunningNode;
 import io.belay.wire.Entry;
 import org.tukaani.xz.XZInputStream;
@@ -111,7 +111,7 @@ enum Release
             .with("belay.market.standby.lost", "ARBITER")
             .with("belay.market.degrade.after", "300ms")
             .with("belay.journal.retention.bytes", "32m");
-        cluster.startCoordinator(LONE_COORDINATOR);
+        cluster.coordinators().start(LONE_COORDINATOR);
 
         return cluster;
     }

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +16,9 @@ import java.util.stream.Collectors;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.ChildMain;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.UdpPorts;
 
@@ -34,7 +36,7 @@ final class ReleasePrograms
         final int[] ports = {UdpPorts.free(), UdpPorts.free()};
         final String ofAlpha = "127.0.0.1:" + ports[0];
         final String ofBeta = "127.0.0.1:" + ports[1];
-        try (Cluster cluster = KvSite.configure(Cluster.withDriver(directory), KvSite.STORE)
+        try (Cluster cluster = Cluster.withDriver(directory).withStore(Cluster.STORE)
             .with("belay.node.alpha.clients", ofAlpha).with("belay.node.beta.clients", ofBeta))
         {
             final RunningNode alpha = cluster.start(ALPHA);
@@ -60,10 +62,10 @@ final class ReleasePrograms
             if (Release.SECOND != release)
             {
                 printed.put("HeldTrader", run(classPath, "HeldTrader", driver, BETA));
-                final var store = KvSite.serve(cluster.properties(ALPHA), (line) -> {});
+                final var store = cluster.stores().serve(ALPHA);
                 try (store)
                 {
-                    printed.put("StoreUser", run(classPath, "StoreUser", driver, KvSite.STORE));
+                    printed.put("StoreUser", run(classPath, "StoreUser", driver, Cluster.STORE));
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.system.Release.BTC;
 import static io.belay.system.Release.ETH;
 import static io.belay.system.Release.SOLO;
@@ -26,7 +26,7 @@ import javax.tools.ToolProvider;
 import io.belay.client.BelayClient;
 import io.belay.client.Outcome;
 import io.belay.driver.SecretFile;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;

@@ -1,11 +1,11 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +17,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.Reads;
-import io.belay.node.JournalContent;
 import io.belay.transport.Await;
 
 /** The site in a {@link Release}'s {@code services.zip.xz}: two nodes with a store, a cold tier and announced files. */
@@ -39,17 +42,17 @@ final class ReleaseServices
     }
 
     /** Configures the site; only its media driver is started. */
-    static KvSite site(final Path directory)
+    static Cluster site(final Path directory)
     {
-        final KvSite kv = new KvSite(directory, STORE);
-        kv.cluster.with("belay.markets", String.join(",", BTC, STORE, "files"))
+        final Cluster cluster = Cluster.withDriver(directory).withFiles().withStore(STORE)
+            .with("belay.markets", String.join(",", BTC, STORE, "files"))
             .with("belay.kv.limits.history", "8784h")
             .with("belay.kv.limits.snapshot.interval", "8784h")
             .with("belay.files.market", "files")
             .with("belay.files.cold", directory.resolve(COLD).toString())
             .with("belay.files.cold.snapshots", "0");
 
-        return kv;
+        return cluster;
     }
 
     /** Returns every key with its value, version and expiry, on one line. */
@@ -72,14 +75,14 @@ final class ReleaseServices
     static void record(final Release release, final Path directory) throws IOException
     {
         Files.createDirectories(directory.resolve(COLD));
-        try (KvSite kv = site(directory))
+        try (Cluster cluster = site(directory))
         {
-            kv.site.startNodes();
-            Files.write(release.file("store.txt"), fillStore(kv));
-            final List<Child> processes = List.of(kv.site.runFiles(ALPHA), kv.site.runFiles(BETA));
-            announceFiles(kv.site, directory.resolveSibling("announced"));
-            kv.site.snapshot(kv.site.append(ALPHA, (int)SNAPSHOT_TXID, Release.LARGE_BYTES));
-            kv.site.append(ALPHA, 10, 100);
+            cluster.startNodes();
+            Files.write(release.file("store.txt"), fillStore(cluster));
+            final List<Child> processes = List.of(cluster.files().start(ALPHA), cluster.files().start(BETA));
+            announceFiles(cluster, directory.resolveSibling("announced"));
+            cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, (int)SNAPSHOT_TXID, Release.LARGE_BYTES));
+            cluster.market(BTC).append(ALPHA, 10, 100);
             for (final String market : List.of(BTC, STORE, "files"))
             {
                 awaitUploaded(directory, market, JournalContent.of(directory.resolve(ALPHA)).frames(market).size());
@@ -92,37 +95,37 @@ final class ReleaseServices
     }
 
     /** Returns a line for each write: its timestamp and the store's content. The last writes are in no snapshot. */
-    private static List<String> fillStore(final KvSite kv)
+    private static List<String> fillStore(final Cluster cluster)
     {
         final List<String> history = new ArrayList<>();
         for (final String interval : List.of("1s", "8784h"))
         {
-            kv.cluster.with("belay.kv.limits.snapshot.interval", interval);
-            List.of(ALPHA, BETA).forEach(kv::serve);
-            final BelayStore store = kv.connect(STORE);
+            cluster.with("belay.kv.limits.snapshot.interval", interval);
+            List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
+            final BelayStore store = cluster.stores().connect(STORE);
             List.of(
                 store.put("limit/anna", "10" + history.size()),
-                store.put(KvSite.bytes("session/" + history.size()), KvSite.bytes("open"), Duration.ofDays(1)),
+                store.put(StoreCalls.bytes("session/" + history.size()), StoreCalls.bytes("open"), Duration.ofDays(1)),
                 store.transaction((t) ->
                 {
                     t.put("limit/ben", t.get("limit/anna").text());
                     t.delete("limit/anna");
                 })).forEach((timestamp) -> history.add(timestamp + " " + content(store.at(timestamp))));
-            final long txid = KvSite.awaitEqual(store).txid();
+            final long txid = StoreCalls.awaitEqual(store).txid();
             if ("1s".equals(interval))
             {
                 Await.until("a snapshot at both nodes", () -> store.status().values().stream()
                     .allMatch((copy) -> null != copy && copy.snapshotTxid() >= txid), store::status);
             }
 
-            kv.closeClients();
-            List.of(ALPHA, BETA).forEach(kv::stopServing);
+            cluster.stores().closeClients();
+            List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
         }
 
         return history;
     }
 
-    private static void announceFiles(final Site site, final Path source) throws IOException
+    private static void announceFiles(final Cluster cluster, final Path source) throws IOException
     {
         for (final Map.Entry<String, String> file : FILES.entrySet())
         {
@@ -131,12 +134,13 @@ final class ReleaseServices
         }
 
         Files.writeString(source.resolve(REMOVED_FILE), "0.99");
-        expect(0, "added", site.files(ALPHA, "add", source.resolve("rates")));
-        expect(0, "files=4 missing=0", site.files(ALPHA, "pull"));
-        expect(0, "removed", site.files(ALPHA, "rm", REMOVED_FILE));
+        expect(0, "added", cluster.files().command(ALPHA, "add", source.resolve("rates")));
+        expect(0, "files=4 missing=0", cluster.files().command(ALPHA, "pull"));
+        expect(0, "removed", cluster.files().command(ALPHA, "rm", REMOVED_FILE));
         for (final String node : List.of(ALPHA, BETA))
         {
-            Await.until(node + " has the files", () -> site.files(node, "pull").out().contains("files=3 missing=0"), site::said);
+            Await.until(node + " has the files", () -> cluster.files().command(node, "pull").out().contains("files=3 missing=0"),
+                cluster::log);
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static io.belay.system.Release.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,10 +32,11 @@ import java.util.stream.Stream;
 import io.aeron.CommonContext;
 import io.belay.client.BelayClient;
 import io.belay.driver.LinkConfig;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
 import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -72,7 +73,7 @@ class ReleasedBatchesTest
     void configure() throws IOException, URISyntaxException
     {
         released = ReleasePrograms.classPath(Release.THIRD, directory);
-        cluster = new Cluster(directory).with("belay.replica.timeout", "10s")
+        cluster = Cluster.withoutDriver(directory).with("belay.replica.timeout", "10s")
             .with("belay.driver.profile", "frugal"); // The default on few cores, which has the private driver.
         drivers.keySet().forEach((node) -> cluster.with("belay.node." + node + ".clients", "127.0.0.1:" + UdpPorts.free()));
     }

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.transport.Await;
@@ -43,7 +44,7 @@ class ReleasedClusterStatusTest
             final String file = cluster.file(ALPHA).toString();
             awaitSame(file, 4, "no leader answers");
 
-            List.of("c1", "c2").forEach(cluster::startCoordinator);
+            List.of("c1", "c2").forEach(cluster.coordinators()::start);
             List.of(ALPHA, BETA).forEach(cluster::start);
             awaitSame(file, 1, LONG_MARKET);
         }

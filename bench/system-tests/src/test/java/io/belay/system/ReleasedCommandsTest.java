@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.belay.fixture.Child;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.system.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,9 +22,10 @@ import io.belay.client.Outcome;
 import io.belay.fanout.AgentReader;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.NodeFollower;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.CoordinatorConfig;
-import io.belay.node.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.transport.Await;
@@ -157,7 +158,7 @@ class ReleasedNodesTest
     @Test
     void shouldShowANodeThatCannotReportAsAnOldVersionUntilItDies() throws IOException, URISyntaxException
     {
-        try (Cluster cluster = new Cluster(directory))
+        try (Cluster cluster = Cluster.withoutDriver(directory))
         {
             cluster.with("belay.market.w", "1").with("belay.market.standby", "")
                 .with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal")

@@ -1,6 +1,6 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.system.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.runtime.BatchGate;
@@ -161,7 +162,7 @@ class ReleasedReadersTest
         }
 
         node.close();
-        cluster.restartDriver();
+        cluster.machine().restartDriver();
         restart(BatchStorage.OLD_READER);
         append();
         assertAllFrames(old(readAll()));

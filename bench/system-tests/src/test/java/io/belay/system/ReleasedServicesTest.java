@@ -1,11 +1,11 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.fixture.Cluster;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +37,7 @@ class ReleasedServicesTest
     @TempDir
     private Path directory;
 
-    private KvSite unpack() throws IOException
+    private Cluster unpack() throws IOException
     {
         RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
 
@@ -47,44 +49,45 @@ class ReleasedServicesTest
     @ValueSource(booleans = {false, true})
     void shouldReadTheHistoryOfAStoreAndWriteToIt(final boolean isRestoredFromSnapshot) throws IOException
     {
-        try (KvSite kv = unpack())
+        try (Cluster cluster = unpack())
         {
             if (isRestoredFromSnapshot)
             {
-                IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
+                IoUtil.delete(cluster.stores().directoryOf(BETA, STORE).toFile(), false);
             }
 
-            kv.site.startNodes();
-            kv.serve(BETA);
-            final BelayStore store = kv.connect(STORE);
+            cluster.startNodes();
+            cluster.stores().serve(BETA);
+            final BelayStore store = cluster.stores().connect(STORE);
             for (final String line : RELEASE.lines("store.txt"))
             {
                 final String[] version = line.split(" ", 2);
                 assertEquals(version[1], ReleaseServices.content(store.at(Long.parseLong(version[0]))));
             }
 
-            kv.serve(ALPHA);
+            cluster.stores().serve(ALPHA);
             store.transaction((t) -> t.put("limit/anna", t.get("limit/ben").text()));
             assertEquals("103", store.get("limit/anna").text());
-            KvSite.awaitEqual(store);
-            assertEquals(isRestoredFromSnapshot, kv.said().contains("snapshot"), kv::said);
-            List.of(ALPHA, BETA).forEach((node) -> assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")), kv::said));
+            StoreCalls.awaitEqual(store);
+            assertEquals(isRestoredFromSnapshot, cluster.log().contains("snapshot"), cluster::log);
+            List.of(ALPHA, BETA).forEach((node) ->
+                assertFalse(Files.exists(cluster.stores().directoryOf(node, STORE + ".aside")), cluster::log));
         }
     }
 
     @Test
     void shouldRebuildFromAColdTierAndContinueIt() throws IOException
     {
-        try (KvSite kv = unpack())
+        try (Cluster cluster = unpack())
         {
             final Path before = rebuild("before");
             assertEquals(RELEASE.lines("frames-cold.txt"), Release.frames(before));
             expect(0, "", belay("restore", before, "--market", BTC, "--out", directory.resolve("state")));
             assertEquals("as of " + ReleaseServices.SNAPSHOT_TXID, Files.readString(directory.resolve("state")));
 
-            kv.site.startNodes();
-            kv.site.runFiles(ALPHA);
-            ReleaseServices.awaitUploaded(directory, BTC, kv.site.append(ALPHA, 100, 100));
+            cluster.startNodes();
+            cluster.files().start(ALPHA);
+            ReleaseServices.awaitUploaded(directory, BTC, cluster.market(BTC).append(ALPHA, 100, 100));
             assertEquals(Release.frames(directory.resolve(ALPHA)), Release.frames(rebuild("after")));
         }
     }
@@ -101,15 +104,15 @@ class ReleasedServicesTest
     @Test
     void shouldServeAnnouncedFilesToAMachineThatLostThem() throws IOException
     {
-        try (KvSite kv = unpack())
+        try (Cluster cluster = unpack())
         {
             final Path lost = directory.resolve(BETA).resolve("files");
             IoUtil.delete(lost.toFile(), false);
-            kv.site.startNodes();
-            kv.site.runFiles(ALPHA);
-            expect(0, "files=3 missing=0", kv.site.files(ALPHA, "pull"));
-            expect(0, "good=3", kv.site.files(ALPHA, "verify"));
-            expect(0, "files=3 missing=0", kv.site.files(BETA, "pull"));
+            cluster.startNodes();
+            cluster.files().start(ALPHA);
+            expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
+            expect(0, "good=3", cluster.files().command(ALPHA, "verify"));
+            expect(0, "files=3 missing=0", cluster.files().command(BETA, "pull"));
             for (final Map.Entry<String, String> file : ReleaseServices.FILES.entrySet())
             {
                 assertEquals(file.getValue(), Files.readString(lost.resolve(file.getKey())));

@@ -1,5 +1,6 @@
 package io.belay.system;
 
+import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 
 import java.io.File;
@@ -31,10 +32,10 @@ final class ReleasedStoreClient implements AutoCloseable
 
         loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
         final Class<?> type = loader.loadClass("io.belay.kv.BelayStore$Context");
-        final Object context = type.getConstructor(String.class).newInstance(KvSite.STORE);
+        final Object context = type.getConstructor(String.class).newInstance(Cluster.STORE);
         type.getMethod("aeronDirectoryName", String.class).invoke(context, driverDirectory);
         type.getMethod("timeoutNs", long.class).invoke(context, TIMEOUT_NS);
-        type.getMethod("connectTimeoutNs", long.class).invoke(context, KvSite.TIMEOUT_NS);
+        type.getMethod("connectTimeoutNs", long.class).invoke(context, Cluster.TIMEOUT_NS);
         store = loader.loadClass("io.belay.kv.BelayStore").getMethod("connect", type).invoke(null, context);
     }
 

@@ -1,22 +1,24 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.assertRefused;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.awaitResponses;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.statistic;
-import static io.belay.system.KvSite.take;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.assertRefused;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.StoreCalls.awaitEqual;
+import static io.belay.fixture.StoreCalls.awaitResponses;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.statistic;
+import static io.belay.fixture.StoreCalls.take;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -61,7 +63,7 @@ class ReleasedStoreTest
     private final List<Answer> answers = new ArrayList<>();
     @TempDir
     private Path directory;
-    private KvSite kv;
+    private Cluster cluster;
     private String oldClassPath;
 
     @BeforeEach
@@ -69,24 +71,24 @@ class ReleasedStoreTest
     {
         RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
         oldClassPath = ReleasePrograms.classPath(RELEASE, directory);
-        kv = ReleaseServices.site(directory);
-        kv.site.startNodes();
+        cluster = ReleaseServices.site(directory);
+        cluster.startNodes();
     }
 
     @AfterEach
     void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private Child serveReleased(final String node)
     {
-        return Child.belayOn(oldClassPath, "kv", "serve", "--config", kv.cluster.file(node).toString());
+        return Child.belayOn(oldClassPath, "kv", "serve", "--config", cluster.file(node).toString());
     }
 
     private BelayStore connect()
     {
-        return kv.connect(kv.context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+        return cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
     }
 
     /** @param history lines with a timestamp and the content at that time. */
@@ -138,17 +140,17 @@ class ReleasedStoreTest
     @Test
     void shouldRollBackUntilTheStoreIsUpgraded()
     {
-        kv.cluster.with("belay.kv.limits.snapshot.interval", "1s");
-        List.of(ALPHA, BETA).forEach(kv::serve);
+        cluster.with("belay.kv.limits.snapshot.interval", "1s");
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
         final BelayStore store = connect();
         final List<String> history = new ArrayList<>(write(store));
         assertFormat3(store);
         final long txid = awaitEqual(store).txid();
         Await.until("this version has stored a snapshot", () -> store.status().values().stream()
             .allMatch((replica) -> null != replica && replica.snapshotTxid() >= txid), store::status);
-        List.of(ALPHA, BETA).forEach(kv::stopServing);
-        kv.cluster.with("belay.kv.limits.snapshot.interval", "8784h");
-        IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
+        List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
+        cluster.with("belay.kv.limits.snapshot.interval", "8784h");
+        IoUtil.delete(cluster.stores().directoryOf(BETA, STORE).toFile(), false);
 
         try (Child alpha = serveReleased(ALPHA); Child beta = serveReleased(BETA))
         {
@@ -161,7 +163,7 @@ class ReleasedStoreTest
             assertTrue(beta.output().contains("snapshot"), beta::output);
 
             beta.terminate();
-            kv.serve(BETA);
+            cluster.stores().serve(BETA);
             history.addAll(write(store));
             awaitEqual(store);
             awaitFailure(Result.NO_STORE, "node 'alpha' runs a version without format 4", () -> store.upgrade(Set.of()));
@@ -169,7 +171,7 @@ class ReleasedStoreTest
             alpha.terminate();
         }
 
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         awaitEqual(store);
         assertEquals(1, store.upgrade(Set.of()).count());
 
@@ -177,24 +179,24 @@ class ReleasedStoreTest
         awaitEqual(store);
         for (final String node : List.of(ALPHA, BETA))
         {
-            assertHistory(history, kv.connect(kv.context(STORE).copy(node)));
-            assertFalse(Files.exists(kv.folderOf(node, STORE + ".aside")), kv::said);
+            assertHistory(history, cluster.stores().connect(cluster.stores().context(STORE).copy(node)));
+            assertFalse(Files.exists(cluster.stores().directoryOf(node, STORE + ".aside")), cluster::log);
         }
     }
 
     @Test
     void shouldServeOldClientsUntilTheFirstSplitIsConfirmed() throws IOException, ReflectiveOperationException
     {
-        List.of(kv.site.alpha, kv.site.beta).forEach(RunningNode::close);
-        kv.cluster.with("belay.markets", kv.cluster.get("belay.markets") + ",second")
+        List.of(cluster.alpha(), cluster.beta()).forEach(RunningNode::close);
+        cluster.with("belay.markets", cluster.get("belay.markets") + ",second")
             .with("belay.kv.limits.markets", "second,limits");
-        kv.site.startNodes();
-        assertRefused(UncheckedIOException.class, "the first shard is in market 'limits'", () -> kv.serve(ALPHA));
-        kv.cluster.with("belay.kv.limits.markets", "limits,second");
-        List.of(ALPHA, BETA).forEach(kv::serve);
+        cluster.startNodes();
+        assertRefused(UncheckedIOException.class, "the first shard is in market 'limits'", () -> cluster.stores().serve(ALPHA));
+        cluster.with("belay.kv.limits.markets", "limits,second");
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
         final BelayStore store = connect();
 
-        try (ReleasedStoreClient old = new ReleasedStoreClient(oldClassPath, kv.cluster.aeronDirectory()))
+        try (ReleasedStoreClient old = new ReleasedStoreClient(oldClassPath, cluster.aeronDirectory()))
         {
             old.await("returned", "put", "x", "1");
             awaitEqual(store);
@@ -215,17 +217,17 @@ class ReleasedStoreTest
 
         assertEquals("[limit/ben=103, x=1, y=2]", Stream.of("limit/ben", "x", "y").map(store::get).toList().toString());
         assertEquals("second", store.ownerOf(bytes("x")).shard());
-        assertFalse(Files.exists(kv.folderOf(ALPHA, STORE + ".aside")), kv::said);
+        assertFalse(Files.exists(cluster.stores().directoryOf(ALPHA, STORE + ".aside")), cluster::log);
     }
 
     /** The owner's replica starts last, because it compacts the history once the record is a year old. */
     @Test
     void shouldKeepTheHistoryAndOldClientsButLockOutOldReplicasAfterTheUpgrade() throws IOException
     {
-        IoUtil.delete(kv.folderOf(BETA, STORE).toFile(), false);
-        kv.serve(BETA);
+        IoUtil.delete(cluster.stores().directoryOf(BETA, STORE).toFile(), false);
+        cluster.stores().serve(BETA);
         final BelayStore store = connect();
-        final BelayStore other = kv.connect(STORE);
+        final BelayStore other = cluster.stores().connect(STORE);
         assertFormat3(other);
         assertFails(Result.NO_STORE, "no replica responds at node 'alpha'", () -> store.upgrade(Set.of()));
         assertRefused(IllegalArgumentException.class, "are nodes", () -> store.upgrade(Set.of(GAMMA)));
@@ -238,22 +240,22 @@ class ReleasedStoreTest
         final Watch watch = other.watch(Range.key("limit/ben"));
         assertEquals(104, other.add(bytes("limit/ben"), 1));
         assertEquals("[PUT limit/ben=104]", take(watch, 1).toString());
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         awaitEqual(store);
 
         store.deletePrefix(new byte[0], null);
         assertEquals(Files.readString(RELEASE.file("program").resolve("StoreUser.txt")),
-            ReleasePrograms.run(oldClassPath, "StoreUser", kv.cluster.aeronDirectory(), STORE));
+            ReleasePrograms.run(oldClassPath, "StoreUser", cluster.aeronDirectory(), STORE));
 
-        kv.stopServing(BETA);
+        cluster.stores().stop(BETA);
         try (Child released = serveReleased(BETA))
         {
             assertNotEquals(0, released.awaitExit(), released::output);
             assertTrue(released.output().contains("snapshot.tmp") && !released.output().contains("READY"), released::output);
         }
 
-        kv.serve(BETA);
+        cluster.stores().serve(BETA);
         awaitEqual(store);
-        assertFalse(Files.exists(kv.folderOf(BETA, STORE + ".aside")), kv::said);
+        assertFalse(Files.exists(cluster.stores().directoryOf(BETA, STORE + ".aside")), cluster::log);
     }
 }

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.system.CountingMachine.MARKET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,7 +29,8 @@ import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.RedisMetrics;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.runner.Replica;
@@ -80,12 +81,12 @@ class ReplicaMonitoringTest
 
     private CommandRun status(final String node, final String... options)
     {
-        return Site.belay(Stream.concat(Stream.of("status", cluster.directoryOf(node)), Stream.of(options)).toArray());
+        return Commands.belay(Stream.concat(Stream.of("status", cluster.directoryOf(node)), Stream.of(options)).toArray());
     }
 
     private CommandRun forget(final String name)
     {
-        return Site.belay("readers", "forget", name, "--aeron-dir", cluster.aeronDirectory());
+        return Commands.belay("readers", "forget", name, "--aeron-dir", cluster.aeronDirectory());
     }
 
     private String scrape()
@@ -99,7 +100,7 @@ class ReplicaMonitoringTest
         try
         {
             final Path page = Files.createTempDirectory(directory, "dashboard").resolve("page.html");
-            assertEquals(0, Site.belay("dashboard", "--config", cluster.file(ALPHA), "--out", page).code());
+            assertEquals(0, Commands.belay("dashboard", "--config", cluster.file(ALPHA), "--out", page).code());
 
             return Files.readString(page);
         }
@@ -153,18 +154,19 @@ class ReplicaMonitoringTest
         assertLacks(status(ALPHA, "--market", "OTHER").out(), "REPLICA");
         awaitText(this::scrape, sample("primary", ALPHA, 1), sample("healthy", BETA, 1), sample("applied_total", ALPHA, 1),
             sample("snapshot_interval_seconds", ALPHA, 600), sample("diverged_to_txid", BETA, 0));
-        Site.expect(1, "replica 'ORDERS@alpha' is still running", forget("ORDERS@alpha"));
+        Commands.expect(1, "replica 'ORDERS@alpha' is still running", forget("ORDERS@alpha"));
 
         primary.submit("add").join();
         Await.until("the standby has diverged", () -> standby.status().hasDiverged(), standby::status);
         final ReplicaStatus diverged = standby.status();
         final String range = "between txid " + diverged.divergedFromTxid() + " and txid " + diverged.divergedToTxid();
-        Site.expect(0, range, status(BETA));
-        Site.expect(0, range, status(BETA, "--watch", "--count", "1", "--interval", "1ms"));
-        Site.expect(0, "\"role\":\"STANDBY\",\"healthy\":false", status(BETA, "--format", "json"));
+        Commands.expect(0, range, status(BETA));
+        Commands.expect(0, range, status(BETA, "--watch", "--count", "1", "--interval", "1ms"));
+        Commands.expect(0, "\"role\":\"STANDBY\",\"healthy\":false", status(BETA, "--format", "json"));
         awaitText(this::scrape, sample("healthy", BETA, 0), sample("diverged_from_txid", BETA, diverged.divergedFromTxid()),
             sample("diverged_to_txid", BETA, diverged.divergedToTxid()));
-        awaitText(() -> Site.belay("cluster", "status", "--config", cluster.file(ALPHA)).out(), "^ORDERS@alpha +PRIMARY +\\d+$",
+        awaitText(() -> Commands.belay("cluster", "status", "--config", cluster.file(ALPHA)).out(),
+            "^ORDERS@alpha +PRIMARY +\\d+$",
             "^ORDERS@beta +STANDBY +\\d+$", "^- ORDERS@beta has diverged");
 
         // Alpha's dashboard has beta's replica only from beta's report.
@@ -204,7 +206,8 @@ class ReplicaMonitoringTest
 
         awaitText(() -> status(BETA).out(), "^ORDERS@beta +ORDERS +UNKNOWN( +\\?){6} +has a corrupt status file",
             "^view +ORDERS +FAILED( +\\?){6} +has stopped: .*planted");
-        Site.expect(0, "\"role\":\"UNKNOWN\",\"healthy\":false,\"txid\":null,\"lagNs\":null", status(BETA, "--format", "json"));
+        Commands.expect(0, "\"role\":\"UNKNOWN\",\"healthy\":false,\"txid\":null,\"lagNs\":null",
+            status(BETA, "--format", "json"));
         assertEquals(0, forget("view").code(), "a replica that has never opened its reader");
         assertEquals(6, forget("view").code());
 

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;

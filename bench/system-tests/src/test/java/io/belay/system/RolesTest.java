@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Machines.BTC;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,8 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
@@ -27,7 +25,6 @@ import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.driver.DriverConfig;
 import io.belay.driver.SecretFile;
 import io.belay.driver.seal.Role;
 import io.belay.fanout.BelayReader;
@@ -37,10 +34,10 @@ import io.belay.files.peer.PeerStore;
 import io.belay.files.peer.PeerStreams;
 import io.belay.files.peer.ServedContent;
 import io.belay.files.store.RateLimiter;
+import io.belay.fixture.Cluster;
 import io.belay.kv.BelayStore;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.CoordinatorConfig;
-import io.belay.node.Machines;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.RunningNode;
 import io.belay.node.runtime.NodeReport;
@@ -66,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RolesTest
 {
-    private static final String STORE = KvSite.STORE;
+    private static final String STORE = Cluster.STORE;
     private static final List<String> HOLDERS = List.of("read", "append", "node", "no-role", "unknown");
     private static final String TABLE = """
         node: replication    node no-role
@@ -92,7 +89,7 @@ class RolesTest
     private final List<Long> readTxids = new ArrayList<>();
     @TempDir
     private Path directory;
-    private Machines machines;
+    private Cluster cluster;
     private RunningNode alpha;
     private String readers;
 
@@ -103,41 +100,40 @@ class RolesTest
     @BeforeEach
     void prepare()
     {
-        machines = new Machines(directory, DriverConfig.embedded());
-        HOLDERS.forEach((holder) -> machines.writeSecrets(holder, secrets.get(holder)));
-        machines.writeSecrets("no-role", secrets.get("no-role"), secrets.get("node")); // Servers answer it with their first line.
+        cluster = Cluster.onMachines(directory);
+        HOLDERS.forEach((holder) -> cluster.machine(holder).writeSecrets(secrets.get(holder)));
+        cluster.machine("no-role").writeSecrets(secrets.get("no-role"),
+            secrets.get("node")); // Servers answer it with their first line.
         List.of(ALPHA, BETA).forEach((machine) -> writeServerFile(machine, "read risk " + secrets.get("read")));
-        KvSite.configure(machines.cluster, STORE).with("belay.replica.timeout", "5s")
+        cluster.withStore(STORE).with("belay.replica.timeout", "5s")
             .with("belay.node.alpha.clients", clients).with("belay.node.alpha.kv", store);
     }
 
     @AfterEach
     void stop()
     {
-        machines.close();
+        cluster.close();
     }
 
     private void writeServerFile(final String machine, final String... readerLines)
     {
-        machines.writeSecrets(machine, "node servers " + secrets.get("node"), secrets.get("no-role"),
+        cluster.machine(machine).writeSecrets("node servers " + secrets.get("node"), secrets.get("no-role"),
             "append trader " + secrets.get("append"), String.join("\n", readerLines));
     }
 
     private void startNodes()
     {
-        machines.start(BETA);
-        alpha = machines.start(ALPHA);
+        cluster.start(BETA);
+        alpha = cluster.start(ALPHA);
         alpha.awaitOwner(BTC, 2);
-        readers = machines.serve(ALPHA);
+        readers = cluster.machine(ALPHA).serveReaders();
     }
 
     private void serveFilesAndStore()
     {
-        final Properties properties = machines.cluster.properties(ALPHA);
-        properties.setProperty("aeron.dir", machines.driver(ALPHA));
-        machines.opened(KvSite.serve(properties, (text) -> {}));
+        cluster.stores().serve(ALPHA);
 
-        final PeerStreams streams = machines.opened(new PeerStreams(machines.driver(ALPHA), (error) -> {}));
+        final PeerStreams streams = cluster.closeLater(new PeerStreams(cluster.machine(ALPHA).aeronDirectory(), (error) -> {}));
         final FileServer server =
             streams.listen(files, 1408, (wanted) -> ServedContent.of(wanted.name().getBytes(UTF_8)), RateLimiter.NONE,
             (trouble) -> {});
@@ -150,7 +146,7 @@ class RolesTest
             }
         }, "files");
         thread.start();
-        machines.opened(() ->
+        cluster.closeLater(() ->
         {
             isOver.set(true);
             thread.join();
@@ -159,8 +155,8 @@ class RolesTest
 
     private List<Port> ports()
     {
-        final String node = machines.cluster.get("belay.node.alpha.endpoint");
-        final int first = GroupMembers.parse(machines.cluster.get(CoordinatorConfig.MEMBERS)).all().get(0).port();
+        final String node = cluster.get("belay.node.alpha.endpoint");
+        final int first = GroupMembers.parse(cluster.get(CoordinatorConfig.MEMBERS)).all().get(0).port();
         final IntFunction<String> coordinator = (offset) -> "127.0.0.1:" + (first + offset);
 
         return List.of(
@@ -182,16 +178,17 @@ class RolesTest
     @Test
     void shouldAdmitEachRoleToItsPortsAndNoOthers() throws IOException
     {
-        machines.cluster.withCoordinators(1);
-        machines.startCoordinator("c1", ALPHA, new ConcurrentLinkedQueue<>());
+        cluster.withCoordinators(1);
+        cluster.coordinators().startOn(ALPHA, "c1", (error) -> {});
         startNodes();
         serveFilesAndStore();
-        machines.awaitGroup("node", (findings) -> true);
+        cluster.coordinators().await("node", (findings) -> true);
 
         final Map<Port, Map<String, Publication>> attempts = new LinkedHashMap<>();
         for (final String holder : HOLDERS)
         {
-            final Aeron aeron = machines.opened(Aeron.connect(new Aeron.Context().aeronDirectoryName(machines.driver(holder))));
+            final Aeron aeron = cluster.closeLater(
+                Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.machine(holder).aeronDirectory())));
             ports().forEach((port) -> attempts.computeIfAbsent(port, (same) -> new LinkedHashMap<>())
                 .put(holder, aeron.addExclusivePublication(Channels.udp(port.endpoint, 1408, 64 << 10), port.streamId)));
         }
@@ -221,7 +218,7 @@ class RolesTest
     /** A client with a role has no secret but its own, so each reply that it reads was encrypted with that. */
     private void assertServed(final String holder) throws IOException
     {
-        final String driver = machines.driver(holder);
+        final String driver = cluster.machine(holder).aeronDirectory();
         final String writer = "read".equals(holder) ? "append" : holder;
         try (BelayClient client = connectClient(writer); BelayReader reader = connectReader(holder))
         {
@@ -257,28 +254,28 @@ class RolesTest
 
     private String clusterStatus(final String format)
     {
-        return CommandRun.of("cluster", "status", "--config", machines.cluster.file(ALPHA).toString(), "--format", format,
-            "--secret-file", machines.secretFile("node").toString()).out().replaceAll("\\s+", " ");
+        return CommandRun.of("cluster", "status", "--config", cluster.file(ALPHA).toString(), "--format", format,
+            "--secret-file", cluster.machine("node").secretFile().toString()).out().replaceAll("\\s+", " ");
     }
 
     @Test
     void shouldLetAClientReplaceItsSecretAndRevokeItWhileTradingContinues()
     {
         startNodes();
-        final Market market = machines.opened(connectClient("append")).market(BTC);
-        final BelayReader reader = machines.opened(connectReader("read"));
+        final Market market = cluster.closeLater(connectClient("append")).market(BTC);
+        final BelayReader reader = cluster.closeLater(connectReader("read"));
         final String oldLine = "read risk " + secrets.get("read");
         final String newLine = SecretFile.newLine(Role.READ, "risk");
 
         change(ALPHA, () -> writeServerFile(ALPHA, oldLine, newLine));
-        change("read", () -> machines.writeSecrets("read", newLine, oldLine));
+        change("read", () -> cluster.machine("read").writeSecrets(newLine, oldLine));
         readUpTo(reader, append(market));
         change(ALPHA, () -> writeServerFile(ALPHA, newLine));
         readUpTo(reader, append(market));
         assertEquals(0, alpha.status().value(NodeField.LINK_FOREIGN) + alpha.status().value(NodeField.LINK_FORBIDDEN));
 
         change(ALPHA, () -> writeServerFile(ALPHA));
-        final BelayReader other = machines.opened(connectReader("append"));
+        final BelayReader other = cluster.closeLater(connectReader("append"));
         Await.until("the revoked reader keeps asking", () ->
         {
             append(market);
@@ -300,7 +297,7 @@ class RolesTest
 
     private List<AcceptedSecrets.Entry> acceptedBy(final String machine)
     {
-        return AcceptedSecrets.read(Path.of(machines.driver(machine))).accepts();
+        return AcceptedSecrets.read(Path.of(cluster.machine(machine).aeronDirectory())).accepts();
     }
 
     private String idOf(final String holder)
@@ -310,19 +307,20 @@ class RolesTest
 
     private BelayClient connectClient(final String holder)
     {
-        return BelayClient.connect(machines.clientOn(holder).remoteNode(ALPHA, clients));
+        return BelayClient.connect(cluster.machine(holder).clientContext().remoteNode(ALPHA, clients));
     }
 
     private BelayReader connectReader(final String holder)
     {
         return BelayReader.connect(
-            new BelayReader.Context().aeronDirectoryName(machines.driver(holder)).from(readers).markets(BTC));
+            new BelayReader.Context().aeronDirectoryName(cluster.machine(holder).aeronDirectory()).from(readers).markets(BTC));
     }
 
     private BelayStore connectStore(final String holder)
     {
-        return BelayStore.connect(new BelayStore.Context(STORE).aeronDirectoryName(machines.driver(holder)).remote(store)
-            .connectTimeoutNs(Machines.TIMEOUT_NS).timeoutNs(Machines.TIMEOUT_NS));
+        return BelayStore.connect(
+            new BelayStore.Context(STORE).aeronDirectoryName(cluster.machine(holder).aeronDirectory()).remote(store)
+            .connectTimeoutNs(Cluster.TIMEOUT_NS).timeoutNs(Cluster.TIMEOUT_NS));
     }
 
     private static long append(final Market market)

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,7 +23,9 @@ import io.aeron.CommonContext;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.driver.CompilerPriority;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.ChildMain;
+import io.belay.fixture.Cluster;
 import io.belay.node.ConfigException;
 import io.belay.node.ConfigText;
 import io.belay.node.NodeConfig;
@@ -60,7 +62,7 @@ class SchedulingTest
     @BeforeEach
     void configure()
     {
-        cluster = new Cluster(directory).with("aeron.dir", aeronDirectory);
+        cluster = Cluster.withoutDriver(directory).with("aeron.dir", aeronDirectory);
     }
 
     @AfterEach

@@ -1,12 +1,12 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.awaitFailure;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.change;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.Failures.awaitFailure;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.change;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -59,17 +61,17 @@ class ShardFaultsTest
 {
     private static final long SHORT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private KvSite kv;
+    private Cluster cluster;
     private RunningNode gamma;
     private BelayStore store;
 
     @BeforeAll
     void start(@TempDir final Path directory)
     {
-        kv = new KvSite(directory, STORE).withSpareMarkets("second", "third");
-        kv.cluster.withGamma().with("belay.market.third.standby", GAMMA).with("belay.replica.timeout", "5m");
-        gamma = kv.cluster.start(GAMMA);
-        store = kv.start().connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE, "second", "third")
+            .withGamma().with("belay.market.third.standby", GAMMA).with("belay.replica.timeout", "5m");
+        gamma = cluster.start(GAMMA);
+        store = cluster.startAll().stores().connect(STORE);
         change(store, (planner) -> planner.split(bytes("m"), "second"));
         change(store, (planner) -> planner.split(bytes("a"), "third"));
     }
@@ -84,7 +86,7 @@ class ShardFaultsTest
     @AfterAll
     void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private void fill(final String prefix, final int count)
@@ -110,7 +112,7 @@ class ShardFaultsTest
     {
         final List<Supplier<Result>> splits = Stream.of("1", "2").<Supplier<Result>>map((key) ->
         {
-            final Shards shards = kv.connect(STORE).shards();
+            final Shards shards = cluster.stores().connect(STORE).shards();
             final ShardPlan plan = shards.planner().split(bytes(key), "second");
 
             return () -> resultOf(() -> shards.execute(plan, (map) -> { }));
@@ -140,8 +142,8 @@ class ShardFaultsTest
     void shouldCompleteAMoveWhoseProcessIsKilled()
     {
         fill("u", 8);
-        kv.stopServing(ALPHA);
-        final Child process = kv.serveInChild(ALPHA).awaitLine("READY");
+        cluster.stores().stop(ALPHA);
+        final Child process = cluster.stores().serveInChild(ALPHA).awaitLine("READY");
         final Shards shards = store.shards();
         Await.until("the process serves", () -> Stream.of(STORE, "second").allMatch((shard) -> Stream.ofNullable(
             shards.statistics(shard).get(ALPHA)).anyMatch((replica) -> replica.status().isOwner())));
@@ -158,15 +160,15 @@ class ShardFaultsTest
         assertFalse(process.isAlive());
         assertEquals(STORE, moved.shardOf(bytes("u0")));
         assertEquals(8, store.scan(Range.prefix("u")).stream().filter((item) -> 900_000 == item.value().length).count());
-        kv.serve(ALPHA);
+        cluster.stores().serve(ALPHA);
         change(store, (planner) -> planner.merge(bytes("u")));
     }
 
     @Test
     void shouldKeepOnlyTheKeysOfATransactionLockedWhileItsPrimaryIsDown()
     {
-        final BelayStore impatient = kv.connect(kv.context(STORE).timeoutNs(SHORT_TIMEOUT_NS));
-        final BelayStore reader = kv.connect(kv.context(STORE).timeoutNs(SHORT_TIMEOUT_NS));
+        final BelayStore impatient = cluster.stores().connect(cluster.stores().context(STORE).timeoutNs(SHORT_TIMEOUT_NS));
+        final BelayStore reader = cluster.stores().connect(cluster.stores().context(STORE).timeoutNs(SHORT_TIMEOUT_NS));
         Await.until("the client is connected to both shards",
             () -> Result.DONE == resultOf(() -> impatient.commit(new Batch().put("c", "0").put("o", "0"))));
         gamma.crash();
@@ -187,7 +189,7 @@ class ShardFaultsTest
         Await.until("a repair refuses to guess", () -> reader.shards().repair((finding) -> fail(finding.toString()), (items) ->
             fail("discarded")).stream().anyMatch((each) -> Kind.UNREACHABLE == each.kind() && "third".equals(each.shard())));
 
-        gamma = kv.cluster.start(GAMMA);
+        gamma = cluster.start(GAMMA);
         Await.until("the resolver has released the lock", () -> store.shards().locks("second").isEmpty());
         for (int i = 0; i < 2; i++)
         {

@@ -1,11 +1,11 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,11 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.cli.kv.ShardCheckReport;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.ShardFinding.Kind;
-import io.belay.node.JournalContent;
 import io.belay.sbe.kv.KvImportDecoder;
 import io.belay.sbe.kv.KvRangeStepDecoder;
 import io.belay.transport.Await;
@@ -50,27 +52,27 @@ class ShardRecoveryTest
 
     @TempDir
     private Path directory;
-    private KvSite kv;
+    private Cluster cluster;
     private Path cold;
 
     @BeforeEach
     void start() throws IOException
     {
         cold = Files.createDirectory(directory.resolve("cold"));
-        kv = new KvSite(directory, STORE).withSpareMarkets("second", "third", "spare");
-        kv.cluster.with("belay.files.cold", cold.toString());
-        kv.start();
+        cluster = Cluster.withDriver(directory).withFiles().withStore(STORE, "second", "third", "spare")
+            .with("belay.files.cold", cold.toString());
+        cluster.startAll();
     }
 
     @AfterEach
     void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private List<JournalContent.Item> frames(final String market)
     {
-        return JournalContent.of(kv.cluster.directoryOf(ALPHA)).frames(market);
+        return JournalContent.of(cluster.directoryOf(ALPHA)).frames(market);
     }
 
     private long txidOfLast(final String market, final int template)
@@ -82,19 +84,19 @@ class ShardRecoveryTest
     /** Backs up all markets, destroys the site, and rebuilds it with the given markets ending early. */
     private void rebuild(final Map<String, Long> lastTxids)
     {
-        kv.closeClients();
-        List.of(ALPHA, BETA).forEach(kv::stopServing);
-        kv.site.runFiles(ALPHA);
+        cluster.stores().closeClients();
+        List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
+        cluster.files().start(ALPHA);
         USED.forEach((market) -> ReleaseServices.awaitUploaded(directory, market, frames(market).size()));
-        final Supplier<CommandRun> check = () -> belay("files", "check", "--from", cold, "--config", kv.cluster.file(ALPHA));
+        final Supplier<CommandRun> check = () -> belay("files", "check", "--from", cold, "--config", cluster.file(ALPHA));
         Await.until("the backup is complete although a market is unused", () -> 0 == check.get().code(), check::get);
-        kv.site.burn();
+        cluster.destroySite();
 
-        final List<Object> args = new ArrayList<>(List.of("rebuild", kv.cluster.directoryOf(ALPHA), "--from", cold,
-            "--config", kv.cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
+        final List<Object> args = new ArrayList<>(List.of("rebuild", cluster.directoryOf(ALPHA), "--from", cold,
+            "--config", cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
         lastTxids.forEach((market, txid) -> args.addAll(List.of("--to", market + "=txid:" + txid)));
         expect(0, "", belay(args.toArray()));
-        kv.start();
+        cluster.startAll();
     }
 
     private static String report(final BelayStore store, final boolean repairs, final boolean isJson, final int status)
@@ -114,19 +116,19 @@ class ShardRecoveryTest
     @Test
     void shouldRepairTheRangesWithoutDestroyingTheOnlyCopyOfAKey() throws IOException
     {
-        final BelayStore before = kv.connect(STORE);
+        final BelayStore before = cluster.stores().connect(STORE);
         before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
         final long unsplit = frames(STORE).size();
-        KvSite.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("m"), "second"));
         before.commit(new Batch().put("n", "2").put("x", "2"));
-        KvSite.change(before, (planner) -> planner.addRule("orders/", '/'));
-        KvSite.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        StoreCalls.change(before, (planner) -> planner.addRule("orders/", '/'));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
         before.put("x", "3");
         assertEquals(List.of(), findings(before));
         rebuild(Map.of(STORE, unsplit, "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID)));
 
         // The first shard has forgotten the split, so it accepts writes that belong to the others.
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
         final String longValue = "0123456789".repeat(20_000);
         store.commit(new Batch().put("o", longValue).put("y", "late"));
         assertEquals(List.of("OLD_MAP second -", "OLD_MAP third -", "NO_HOLDER second w-", "TWO_HOLDERS limits m-w",
@@ -152,30 +154,31 @@ class ShardRecoveryTest
         assertEquals(version, store.shards().map().version());
 
         expect(0, "", belay("kv", "import", Files.move(saved, directory.resolve("saved.jsonl")), "--config",
-            kv.cluster.file(ALPHA)));
-        KvSite.change(store, (planner) -> planner.split(bytes("w"), "third"));
-        KvSite.change(store, (planner) -> planner.merge(bytes("m")));
+            cluster.file(ALPHA)));
+        StoreCalls.change(store, (planner) -> planner.split(bytes("w"), "third"));
+        StoreCalls.change(store, (planner) -> planner.merge(bytes("m")));
         assertEquals("[a=1, n=2, o=" + longValue + ", x=2, y=late]",
-            kv.connect(STORE).scan(Range.all()).stream().map((item) -> item.keyText() + "=" + item.text()).toList().toString());
+            cluster.stores().connect(STORE).scan(Range.all()).stream().map((item) ->
+                item.keyText() + "=" + item.text()).toList().toString());
         assertEquals(List.of(), findings(store));
     }
 
     @Test
     void shouldCancelAMoveWhoseDestinationHasLostIt()
     {
-        final BelayStore before = kv.connect(STORE);
+        final BelayStore before = cluster.stores().connect(STORE);
         before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
-        KvSite.change(before, (planner) -> planner.split(bytes("w"), "third"));
-        KvSite.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("m"), "second"));
         rebuild(Map.of(STORE, txidOfLast(STORE, KvRangeStepDecoder.TEMPLATE_ID), "second", 1L));
-        final BelayStore store = kv.connect(STORE);
+        final BelayStore store = cluster.stores().connect(STORE);
 
         Await.until("the change is stuck", () -> findings(store).contains("STUCK_CHANGE second -"), () -> findings(store));
         report(store, true, false, 0);
 
         assertFalse(store.shards().map().isChanging());
         store.commit(new Batch().put("o", "2").put("y", "2"));
-        KvSite.change(store, (planner) -> planner.split(bytes("m"), "second"));
+        StoreCalls.change(store, (planner) -> planner.split(bytes("m"), "second"));
         assertEquals("[a=1, n=1, o=2, x=1, y=2]", store.scan(Range.all()).toString());
     }
 }

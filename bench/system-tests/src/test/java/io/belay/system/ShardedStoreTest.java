@@ -1,13 +1,15 @@
 package io.belay.system;
 
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.TIMEOUT_NS;
-import static io.belay.system.KvSite.assertFails;
-import static io.belay.system.KvSite.bytes;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Cluster.TIMEOUT_NS;
+import static io.belay.fixture.Failures.assertFails;
+import static io.belay.fixture.StoreCalls.bytes;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.fixture.Cluster;
+import io.belay.fixture.StoreCalls;
 import io.belay.journal.SnapshotFiles;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
@@ -18,7 +20,6 @@ import io.belay.kv.Result;
 import io.belay.kv.ShardPlan;
 import io.belay.kv.ShardPlanner;
 import io.belay.kv.Watch;
-import io.belay.node.Cluster;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
@@ -48,25 +49,25 @@ class ShardedStoreTest
 {
     @TempDir
     private Path directory;
-    private KvSite kv;
+    private Cluster cluster;
     private BelayStore store;
 
     @BeforeEach
     void start()
     {
-        kv = new KvSite(directory, STORE).withSpareMarkets("second", "third").start();
-        store = kv.connect(STORE);
+        cluster = Cluster.withDriver(directory).withStore(STORE, "second", "third").startAll();
+        store = cluster.stores().connect(STORE);
     }
 
     @AfterEach
     void stop()
     {
-        kv.close();
+        cluster.close();
     }
 
     private void change(final Function<ShardPlanner, ShardPlan> plan)
     {
-        KvSite.change(store, plan);
+        StoreCalls.change(store, plan);
     }
 
     private static List<String> text(final List<?> items)
@@ -79,9 +80,9 @@ class ShardedStoreTest
     {
         final long before = store.commit(new Batch().put("a", "1").put("m", "2").put("x", "3")).timestamp();
         store.put(bytes("y"), new byte[300_000], Duration.ofHours(1));
-        final BelayStore reader = kv.connect(STORE);
-        final BelayStore writer = kv.connect(STORE);
-        final Watch watch = kv.connect(STORE).watch(Range.all().keysOnly());
+        final BelayStore reader = cluster.stores().connect(STORE);
+        final BelayStore writer = cluster.stores().connect(STORE);
+        final Watch watch = cluster.stores().connect(STORE).watch(Range.all().keysOnly());
         change((planner) -> planner.split(bytes("t"), null));
         change((planner) -> planner.split(bytes("g"), null));
         assertEquals(List.of(STORE, "third", "second"), store.shards().map().shards());
@@ -95,7 +96,7 @@ class ShardedStoreTest
         assertEquals(300_000, reader.get("y").value().length);
         assertTrue(reader.get("y").expiry() > answer.timestamp());
         assertEquals(new KeyOwner("second", Cluster.ALPHA), reader.ownerOf(bytes("x")));
-        assertEquals(List.of("PUT a=", "DELETE m", "PUT n=", "PUT x="), text(KvSite.take(watch, 4)));
+        assertEquals(List.of("PUT a=", "DELETE m", "PUT n=", "PUT x="), text(StoreCalls.take(watch, 4)));
         store.transaction((transaction) -> transaction.put("b", transaction.get("x").text() + transaction.get("n").text()));
         assertEquals("13411", store.compute((transaction) -> transaction.get("b").text() + transaction.get("a").text()));
         assertEquals(List.of("PUT b="), text(watch.poll(TIMEOUT_NS)));
@@ -105,7 +106,7 @@ class ShardedStoreTest
 
         assertEquals(List.of(STORE), store.shards().map().shards());
         assertEquals(5, writer.deletePrefix(new byte[0], null));
-        assertEquals(5, KvSite.take(watch, 5).size());
+        assertEquals(5, StoreCalls.take(watch, 5).size());
     }
 
     @Test
@@ -132,7 +133,7 @@ class ShardedStoreTest
         store.put("k/a", "1");
         final long written = store.put("k/x", "1");
         assertEquals(written,
-            kv.connect(STORE).current().newestTimestampAmong(List.of(bytes("k/x"), bytes("k/a"), bytes("none"))));
+            cluster.stores().connect(STORE).current().newestTimestampAmong(List.of(bytes("k/x"), bytes("k/a"), bytes("none"))));
         assertTrue(store.expire(bytes("k/x"), Duration.ofHours(1)));
         assertTrue(store.get("k/x").expiry() < Long.MAX_VALUE);
 
@@ -149,30 +150,31 @@ class ShardedStoreTest
     @Test
     void shouldRestoreALaterShardFromItsSnapshotAndEndAllThreadsWithTheProcess() throws InterruptedException
     {
-        kv.cluster.with("belay.kv." + STORE + ".snapshot.interval", "1s");
-        kv.stopServing(Cluster.ALPHA);
-        kv.serve(Cluster.ALPHA);
+        cluster.with("belay.kv." + STORE + ".snapshot.interval", "1s");
+        cluster.stores().stop(Cluster.ALPHA);
+        cluster.stores().serve(Cluster.ALPHA);
         store.put("x", "1");
         change((planner) -> planner.split(bytes("m"), "second"));
         final long txid = store.commit(new Batch().put("y", "2")).txid();
-        final SnapshotFiles snapshots = new SnapshotFiles(kv.cluster.directoryOf(Cluster.BETA).resolve(SnapshotFiles.FOLDER));
+        final SnapshotFiles snapshots = new SnapshotFiles(cluster.directoryOf(Cluster.BETA).resolve(SnapshotFiles.FOLDER));
         Await.until("the standby has a snapshot of the shard", () -> Stream.ofNullable(
             assertDoesNotThrow(() -> snapshots.newest(MarketId.of("second")))).anyMatch((newest) -> newest.txid() >= txid));
-        kv.stopServing(Cluster.BETA);
-        IoUtil.delete(kv.folderOf(Cluster.BETA, STORE).getParent().toFile(), false);
+        cluster.stores().stop(Cluster.BETA);
+        IoUtil.delete(cluster.stores().directoryOf(Cluster.BETA, STORE).getParent().toFile(), false);
 
         final ThreadGroup group = new ThreadGroup("store process");
-        final Thread starter = new Thread(group, () -> kv.serve(Cluster.BETA));
+        final Thread starter = new Thread(group, () -> cluster.stores().serve(Cluster.BETA));
         starter.start();
         starter.join();
-        kv.awaitSaid("beta: store limits, shard second: restored the snapshot");
-        assertEquals(List.of("x=1", "y=2"), text(kv.connect(kv.context(STORE).copy(Cluster.BETA)).scan(Range.all())));
+        cluster.awaitLog("beta: store limits, shard second: restored the snapshot");
+        assertEquals(List.of("x=1", "y=2"),
+            text(cluster.stores().connect(cluster.stores().context(STORE).copy(Cluster.BETA)).scan(Range.all())));
 
         final Supplier<List<String>> threads = () -> Thread.getAllStackTraces().keySet().stream()
             .filter((thread) -> group.equals(thread.getThreadGroup())).map(Thread::getName)
             .filter((name) -> name.startsWith("belay-kv")).toList();
         assertTrue(threads.get().containsAll(List.of("belay-kv lock resolver", "belay-kv limits")), threads.get()::toString);
-        kv.stopServing(Cluster.BETA);
+        cluster.stores().stop(Cluster.BETA);
         Await.until("the threads have ended", () -> threads.get().isEmpty(), threads::get);
     }
 
@@ -183,16 +185,17 @@ class ShardedStoreTest
         accounts.forEach((account) -> store.put(account, "100"));
         final AtomicBoolean isDone = new AtomicBoolean();
         final List<Long> sums = new ArrayList<>();
-        final BelayStore counter = kv.connect(kv.context(STORE).answerHandler((answer) -> sums.add(answer.sum())));
-        final BelayStore bank = kv.connect(STORE);
-        final BelayStore auditor = kv.connect(STORE);
+        final BelayStore counter =
+            cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> sums.add(answer.sum())));
+        final BelayStore bank = cluster.stores().connect(STORE);
+        final BelayStore auditor = cluster.stores().connect(STORE);
         final Random random = new Random(1);
         final Batch increment = new Batch().add(bytes("zz"), 1);
         final List<CompletableFuture<Void>> clients = Stream.<Runnable>of(
             () ->
             {
                 // The transfers set the pace, because a counter at full speed would leave this small store no history.
-                IntStream.range(0, 16).forEach((i) -> KvSite.submit(counter, () -> counter.submit(increment)));
+                IntStream.range(0, 16).forEach((i) -> StoreCalls.submit(counter, () -> counter.submit(increment)));
                 counter.await(0);
                 bank.transaction((transaction) -> List.of(-1, 1).forEach((amount) ->
                 {
@@ -211,7 +214,7 @@ class ShardedStoreTest
         isDone.set(true);
 
         clients.forEach(CompletableFuture::join);
-        KvSite.awaitResponses(counter);
+        StoreCalls.awaitResponses(counter);
         assertEquals(LongStream.rangeClosed(1, sums.size()).boxed().toList(), sums);
         Await.until("no lock is left",
             () -> Stream.of(STORE, "third").allMatch((shard) -> store.shards().locks(shard).isEmpty()));

@@ -1,6 +1,6 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.ALPHA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.client.Market;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.ChildMain;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.ReaderRetentionFile;
 import io.belay.transport.Await;

@@ -1,10 +1,10 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,7 +18,9 @@ import java.util.function.Supplier;
 
 import io.belay.files.cold.ColdDirectory;
 import io.belay.files.cold.MarketHistoryFixture;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
@@ -41,33 +43,33 @@ class SiteRecoveryTest
     @TempDir
     private Path directory;
     private ColdDirectory cold;
-    private Site site;
+    private Cluster cluster;
 
     @BeforeEach
     void prepare() throws IOException
     {
         cold = new ColdDirectory(directory.resolve("cold"));
         cold.origin(BTC);
-        site = new Site(directory);
-        site.cluster.with(FilesKeys.COLD, cold.toString());
+        cluster = Cluster.withDriver(directory).withFiles()
+            .with(FilesKeys.COLD, cold.toString());
     }
 
     @AfterEach
     void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private CommandRun rebuild(final String option)
     {
-        return belay("rebuild", site.cluster.directoryOf(ALPHA), "--from", cold, "--config", site.cluster.file(ALPHA),
+        return belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--config", cluster.file(ALPHA),
             "--accept-loss", option);
     }
 
     private void awaitPlan(final String text)
     {
         final Supplier<CommandRun> plan = () -> belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run");
-        Await.until("the plan has " + text, () -> plan.get().out().contains(text), () -> plan.get() + site.said());
+        Await.until("the plan has " + text, () -> plan.get().out().contains(text), () -> plan.get() + cluster.log());
     }
 
     @Test
@@ -76,47 +78,48 @@ class SiteRecoveryTest
         ColdDirectory.corrupt(cold.segment(lost, 1, 60));
         expect(3, "unfinished", rebuild("--node-id=1"));
 
-        final String refusal = assertThrows(NodeRefusedException.class, () -> site.cluster.start(ALPHA)).getMessage();
+        final String refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA)).getMessage();
         assertTrue(refusal.contains("unfinished rebuild"), refusal);
     }
 
     @Test
     void shouldServeAMarketThatLacksItsBeginningOnTwoDisksAndBackItUpAgain() throws IOException
     {
-        site.cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.with("belay.journal.retention.bytes", "4m");
         cold.segment(lost, 33, 60);
         expect(6, "--after-gap", rebuild("--node-id=1"));
 
         expect(0, "lacks txids 1 to 30", rebuild("--after-gap"));
-        expect(0, "", belay("verify", site.cluster.directoryOf(ALPHA)));
-        site.startNodes();
-        assertEquals(59, site.append(ALPHA, 1, 100));
-        assertEquals(JournalContent.of(site.alpha.directory()).frames(BTC), JournalContent.of(site.beta.directory()).frames(BTC));
+        expect(0, "", belay("verify", cluster.directoryOf(ALPHA)));
+        cluster.startNodes();
+        assertEquals(59, cluster.market(BTC).append(ALPHA, 1, 100));
+        assertEquals(JournalContent.of(cluster.alpha().directory()).frames(BTC),
+            JournalContent.of(cluster.beta().directory()).frames(BTC));
         final Path state = directory.resolve("state");
-        expect(1, "replay from txid:31", belay("restore", site.beta.directory(), "--market", BTC, "--out", state));
+        expect(1, "replay from txid:31", belay("restore", cluster.beta().directory(), "--market", BTC, "--out", state));
         assertTrue(Files.notExists(state));
 
-        final Child files = site.runFiles(ALPHA);
+        final Child files = cluster.files().start(ALPHA);
         awaitPlan("firstTxid=31 storedTxid=59 ");
         files.kill();
-        site.operate("handover", ALPHA, "--to", BETA);
-        site.append(BETA, 16, 900_000);
-        site.awaitRetired(site.beta, 60); // The placeholder holds back no retention.
+        cluster.market(BTC).operate("handover", ALPHA, "--to", BETA);
+        cluster.market(BTC).append(BETA, 16, 900_000);
+        cluster.market(BTC).awaitRetired(BETA, 60); // The placeholder holds back no retention.
     }
 
     @ParameterizedTest
     @ValueSource(strings = {ALPHA, BETA})
     void shouldNotBlameTheConfigurationWhenTheEmptyNodeJoinsARebuiltOne(final String configuredOwner) throws IOException
     {
-        site.cluster.with("belay.market.owner", configuredOwner)
+        cluster.with("belay.market.owner", configuredOwner)
             .with("belay.market.standby", ALPHA.equals(configuredOwner) ? BETA : ALPHA);
         cold.segment(lost, 1, 60);
         expect(0, "", rebuild("--node-id=1"));
 
-        site.startNodes();
-        site.beta.awaitState(BTC, "FOLLOWING");
+        cluster.startNodes();
+        cluster.beta().awaitState(BTC, "FOLLOWING");
 
-        final String log = site.alpha.err() + site.beta.err();
+        final String log = cluster.alpha().err() + cluster.beta().err();
         assertFalse(log.contains("belay.market.owner"), log);
     }
 
@@ -128,10 +131,10 @@ class SiteRecoveryTest
         expect(6, "competing histories", rebuild("--node-id=1"));
 
         expect(0, "lastTxid=58 ", rebuild("--history=outranked"));
-        site.startNodes();
-        site.runFiles(ALPHA);
+        cluster.startNodes();
+        cluster.files().start(ALPHA);
 
-        awaitPlan("firstTxid=1 storedTxid=" + site.append(ALPHA, 2, 100) + " ");
+        awaitPlan("firstTxid=1 storedTxid=" + cluster.market(BTC).append(ALPHA, 2, 100) + " ");
         awaitPlan("state=abandoned txid=26 ");
     }
 }

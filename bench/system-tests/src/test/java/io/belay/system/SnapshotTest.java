@@ -1,8 +1,8 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,8 +18,8 @@ import io.belay.client.Market;
 import io.belay.client.Outcome;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotResult;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import io.belay.wire.Entry;

@@ -1,7 +1,7 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
+import io.belay.fixture.Cluster;
 import io.belay.journal.JournalInUseException;
-import io.belay.node.Cluster;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
@@ -103,7 +103,7 @@ class StartTest
     void shouldNameTheDirectoryWhenNoDriverIsThere()
     {
         final String gone = cluster.aeronDirectory();
-        cluster.stopDriver();
+        cluster.machine().stopDriver();
         cluster.with("aeron.dir", gone).with("belay.driver.timeout", "1s");
         final NodeRefusedException refusal = refusal(NodeFailure.Kind.DRIVER_MISSING);
         assertTrue(refusal.getMessage().startsWith("no media driver is running in " + gone +

@@ -1,14 +1,14 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 
-import io.belay.node.JournalContent;
+import io.belay.fixture.JournalContent;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

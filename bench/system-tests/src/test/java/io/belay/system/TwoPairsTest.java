@@ -1,26 +1,24 @@
 package io.belay.system;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.assertRefused;
-import static io.belay.system.KvSite.bytes;
-import static io.belay.system.KvSite.change;
-import static io.belay.system.Site.belay;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Failures.assertRefused;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.fixture.StoreCalls.change;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.belay.driver.DriverConfig;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Failures;
+import io.belay.fixture.JournalContent;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.KeyOwner;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
-import io.belay.kv.serve.StoreProcess;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
-import io.belay.node.Machines;
 import io.belay.node.RunningNode;
 import io.belay.node.config.ClusterConfig;
 import io.belay.transport.Await;
@@ -38,8 +36,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -56,18 +52,15 @@ class TwoPairsTest
     private static final String MARKETS = "belay.kv.limits.markets";
 
     private final Map<String, RunningNode> nodes = new HashMap<>();
-    private final Map<String, StoreProcess> processes = new HashMap<>();
-    private final List<String> log = new CopyOnWriteArrayList<>();
     @TempDir
     private Path directory;
-    private Machines machines;
     private Cluster cluster;
 
     @BeforeEach
     void configure()
     {
-        machines = new Machines(directory, DriverConfig.embedded());
-        cluster = KvSite.configure(machines.cluster, STORE).with("belay.journal.retention.bytes", "4m")
+        cluster = Cluster.onMachines(directory)
+            .withStore(STORE).with("belay.journal.retention.bytes", "4m")
             .with("belay.kv.limits.snapshot.interval", "2s").with("belay.replica.timeout", "10s");
         List.of(ALPHA, BETA).forEach(this::addAddresses);
     }
@@ -75,8 +68,7 @@ class TwoPairsTest
     @AfterEach
     void stop()
     {
-        CloseHelper.closeAll(processes.values());
-        machines.close();
+        cluster.close();
     }
 
     private void addAddresses(final String node)
@@ -87,28 +79,12 @@ class TwoPairsTest
     private void startNode(final String node)
     {
         CloseHelper.close(nodes.remove(node));
-        nodes.put(node, machines.start(node));
-    }
-
-    private void serve(final String node, final String markets)
-    {
-        CloseHelper.close(processes.remove(node));
-        final Properties properties = cluster.properties(node);
-
-        properties.setProperty("aeron.dir", machines.driver(node));
-        properties.setProperty(MARKETS, markets);
-        processes.put(node, KvSite.serve(properties, (text) -> log.add(node + ": " + text)));
-    }
-
-    private void serve(final String node)
-    {
-        serve(node, cluster.get(MARKETS));
+        nodes.put(node, cluster.start(node));
     }
 
     private BelayStore connect(final String machine, final UnaryOperator<BelayStore.Context> access)
     {
-        return machines.opened(BelayStore.connect(access.apply(new BelayStore.Context(STORE)
-            .aeronDirectoryName(machines.driver(machine)).timeoutNs(KvSite.TIMEOUT_NS).connectTimeoutNs(KvSite.TIMEOUT_NS))));
+        return cluster.stores().connect(access.apply(cluster.machine(machine).storeContext(STORE)));
     }
 
     private void addSecondPair(final BelayStore store)
@@ -122,18 +98,19 @@ class TwoPairsTest
         for (final String node : List.of(BETA, ALPHA))
         {
             startNode(node);
-            serve(node);
+            cluster.stores().serve(node);
             store.put("a", "1");
         }
 
         List.of(GAMMA, DELTA).forEach(this::startNode);
-        serve(DELTA);
-        serve(GAMMA, "third,second,limits");
-        Await.until("a second store is not created", () -> log.stream().anyMatch((line) ->
-            line.startsWith(GAMMA) && line.contains("must begin with") && line.contains("lists limits,second,third")), () -> log);
+        cluster.stores().serve(DELTA);
+        cluster.stores().serve(GAMMA, MARKETS, "third,second,limits");
+        Await.until("a second store is not created", () -> cluster.log().lines().anyMatch((line) ->
+            line.startsWith(GAMMA) && line.contains("must begin with") && line.contains("lists limits,second,third")),
+                cluster::log);
         Await.until("all nodes respond", () -> 4 == store.shards().marketsByNode().size());
-        KvSite.awaitFailure(Result.CONFLICT, "differs between the nodes", store.shards()::planner);
-        serve(GAMMA);
+        Failures.awaitFailure(Result.CONFLICT, "differs between the nodes", store.shards()::planner);
+        cluster.stores().serve(GAMMA);
         Await.until("the lists are equal", () -> store.shards().check().isEmpty(), store.shards()::check);
     }
 
@@ -146,35 +123,36 @@ class TwoPairsTest
         for (final String command : List.of("status", "readers"))
         {
             final Supplier<CommandRun> run = () -> "status".equals(command) ? belay(command, cluster.directoryOf(node)) :
-                belay(command, "--aeron-dir", machines.driver(node));
+                belay(command, "--aeron-dir", cluster.machine(node).aeronDirectory());
             Await.until(command + " reports no problem at " + node, () -> 0 == run.get().code(), run::get);
         }
     }
 
-    private CommandRun kv(final String... words)
+    private CommandRun kv(final String... args)
     {
-        return belay(Stream.concat(Stream.of("kv"), Stream.concat(Stream.of(words), Stream.of("--store", STORE, "--aeron-dir",
-            machines.driver(ALPHA), "--from", cluster.get("belay.node.alpha.kv"), "--timeout", "5s"))).toArray());
+        return belay(Stream.concat(Stream.of("kv"), Stream.concat(Stream.of(args), Stream.of("--store", STORE, "--aeron-dir",
+            cluster.machine(ALPHA).aeronDirectory(), "--from", cluster.get("belay.node.alpha.kv"), "--timeout", "5s")))
+            .toArray());
     }
 
-    private void awaitOutput(final String pattern, final String... words)
+    private void awaitOutput(final String pattern, final String... args)
     {
         Await.until("the output matches " + pattern,
-            () -> Pattern.compile(pattern, Pattern.DOTALL).matcher(kv(words).toString()).find(), () -> kv(words));
+            () -> Pattern.compile(pattern, Pattern.DOTALL).matcher(kv(args).toString()).find(), () -> kv(args));
     }
 
     private void assertThatOnlyTheShardsOfAStoppedPairAreAffected(final BelayStore store)
     {
-        processes.remove(DELTA).close();
+        cluster.stores().stop(DELTA);
         awaitOutput("limits +healthy.*second +unhealthy.*shard second: delta does not respond", "shards");
 
-        processes.remove(GAMMA).close();
+        cluster.stores().stop(GAMMA);
         awaitOutput("\"value\": ?\"4\"", "get", "a", "--json");
         awaitOutput(": 'belay kv serve' does not respond at (gamma, delta|delta, gamma);", "get", "n");
         final long version = store.shards().map().version();
         awaitOutput("nothing was changed: no usable replica of shard 'second'", "split", "c", "--to", "second");
         assertEquals(version, store.shards().map().version());
-        List.of(GAMMA, DELTA).forEach(this::serve);
+        List.of(GAMMA, DELTA).forEach(cluster.stores()::serve);
     }
 
     private static void increment(final List<BelayStore> clients, final long expected)
@@ -188,7 +166,7 @@ class TwoPairsTest
     void shouldMoveRangesToASecondPairAndBack()
     {
         List.of(ALPHA, BETA).forEach(this::startNode);
-        List.of(ALPHA, BETA).forEach(this::serve);
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
         final BelayStore office = connect("office", (context) -> context.remote(cluster.get("belay.node.beta.kv")));
         office.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
         addSecondPair(office);
@@ -210,16 +188,18 @@ class TwoPairsTest
         assertThatOnlyTheShardsOfAStoppedPairAreAffected(office);
         for (final String node : List.of(BETA, DELTA))
         {
-            assertRefused(UncheckedIOException.class, "must begin with", () -> serve(node, "second,limits,third"));
-            serve(node);
+            assertRefused(UncheckedIOException.class, "must begin with",
+                () -> cluster.stores().serve(node, MARKETS, "second,limits,third"));
+            cluster.stores().serve(node);
         }
 
-        processes.remove(GAMMA).close();
+        cluster.stores().stop(GAMMA);
         nodes.get(GAMMA).crash();
         for (final String market : List.of("second", "third"))
         {
             final Supplier<CommandRun> promote =
-                () -> belay("promote", "--aeron-dir", machines.driver(DELTA), "--node", DELTA, "--market", market);
+                () ->
+                    belay("promote", "--aeron-dir", cluster.machine(DELTA).aeronDirectory(), "--node", DELTA, "--market", market);
             Await.until("the standby is promoted", () -> 0 == promote.get().code(), promote::get);
         }
 
@@ -228,7 +208,7 @@ class TwoPairsTest
         List.of("third", "second").forEach((shard) -> change(office, (planner) -> planner.drain(shard, STORE)));
         assertEquals(List.of(), office.shards().repair((finding) -> fail(finding.toString()), (items) -> fail("discarded")));
         increment(clients, 10);
-        processes.remove(DELTA).close();
+        cluster.stores().stop(DELTA);
         nodes.get(DELTA).close();
 
         increment(clients.subList(0, 2), 12);

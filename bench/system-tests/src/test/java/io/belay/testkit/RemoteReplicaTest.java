@@ -1,7 +1,7 @@
 package io.belay.testkit;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.testkit.RunnerFixture.awaitStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +14,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameServer;
 import io.belay.fanout.MarketSnapshot;
 import io.belay.fanout.ReaderException;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.runner.Replica;
 import io.belay.runner.Role;

@@ -1,7 +1,7 @@
 package io.belay.testkit;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.testkit.RunnerFixture.awaitRole;
 import static io.belay.testkit.RunnerFixture.awaitStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,7 +12,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameHandler;
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeConfig;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
@@ -250,7 +250,7 @@ class ReplicaFailoverTest
         first.submit("later 10 2000").join();
 
         nodes.forEach(RunningNode::crash);
-        cluster.restartDriver();
+        cluster.machine().restartDriver();
         awaitRole(replica, Role.STANDBY);
         cluster.start(ALPHA);
         cluster.start(BETA);

@@ -1,7 +1,7 @@
 package io.belay.testkit;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static io.belay.testkit.RunnerFixture.assertContains;
 import static io.belay.testkit.RunnerFixture.awaitRole;
 import static io.belay.testkit.RunnerFixture.awaitStatus;
@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.runner.Command;
 import io.belay.runner.ConcurrentGateway;

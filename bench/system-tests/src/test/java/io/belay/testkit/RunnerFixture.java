@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.belay.node.Cluster;
+import io.belay.fixture.Cluster;
 import io.belay.runner.CommandException;
 import io.belay.runner.ConcurrentGateway;
 import io.belay.runner.Gateway;

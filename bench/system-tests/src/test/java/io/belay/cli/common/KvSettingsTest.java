@@ -1,7 +1,7 @@
 package io.belay.cli.common;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.system.KvSite.assertRefused;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Failures.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
@@ -10,9 +10,9 @@ import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.fixture.Cluster;
 import io.belay.kv.serve.ProcessConfig;
 import io.belay.kv.serve.StoreConfig;
-import io.belay.node.Cluster;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
@@ -30,7 +30,8 @@ class KvSettingsTest
     /** Each of them is KEY=VALUE, without "belay.". */
     private Settings settings(final String lines)
     {
-        final Properties properties = new Cluster(directory).with("belay.markets", "BTC-USD,limits,other").properties(ALPHA);
+        final Properties properties =
+            Cluster.withoutDriver(directory).with("belay.markets", "BTC-USD,limits,other").properties(ALPHA);
         Stream.of(lines.split(" +")).map((line) -> line.split("=", 2))
             .forEach((pair) -> properties.setProperty("belay." + pair[0], pair[1]));
 

@@ -1,8 +1,8 @@
 package io.belay.cli.files;
 
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.belay;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,11 +26,11 @@ import io.belay.cli.Belay;
 import io.belay.files.cold.ColdDirectory;
 import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.Rehearsal;
+import io.belay.fixture.JournalContent;
 import io.belay.journal.HlcText;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
-import io.belay.node.JournalContent;
 import io.belay.system.CommandRun;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;

@@ -1,11 +1,11 @@
 package io.belay.cli.kv;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.Site.BTC;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.awaitEqual;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,12 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.clock.Hlc;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
 import io.belay.kv.Timestamps;
 import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Cluster;
 import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
-import io.belay.system.Site;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,25 +41,25 @@ class KvCommandTest
 {
     @TempDir
     private static Path directory;
-    private static KvSite site;
+    private static Cluster cluster;
 
     @BeforeAll
     static void start()
     {
-        site = new KvSite(directory, STORE).start();
-        awaitEqual(site.connect(STORE));
+        cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
+        awaitEqual(cluster.stores().connect(STORE));
     }
 
     @AfterAll
     static void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private static CommandRun kv(final String command, final Object... args)
     {
-        return Site.belay(
-            Stream.concat(Stream.of("kv", command, "--config", site.cluster.file(ALPHA)), Stream.of(args)).toArray());
+        return Commands.belay(
+            Stream.concat(Stream.of("kv", command, "--config", cluster.file(ALPHA)), Stream.of(args)).toArray());
     }
 
     /** Answers what it has printed. */
@@ -86,7 +85,7 @@ class KvCommandTest
     {
         final Path large = Files.write(directory.resolve("large"), new byte[Cluster.FRAME_LENGTH_MAX]);
 
-        expect(2, "missing subcommand", Site.belay("kv"));
+        expect(2, "missing subcommand", Commands.belay("kv"));
         expect(2, "a key cannot be empty", kv("get", ""));
         expect(2, "the limit is 500", kv("put", "x".repeat(501), "1"));
         expect(2, "give the value either after the key or with --file", kv("put", "a"));
@@ -126,10 +125,10 @@ class KvCommandTest
 
         await(4, "stores here: limits", "get", "a", "--store", "other", "--timeout", "500ms");
         expect(4, "belay driver", kv("put", "a", "1", "--aeron-dir", nowhere, "--timeout", "200ms"));
-        expect(4, "no store is configured", Site.belay("kv", "status", "--config", empty, "--aeron-dir", nowhere));
-        expect(2, "--from needs the name", Site.belay("kv", "get", "a", "--config", empty, "--from", "127.0.0.1:1"));
-        Files.createFile(StoreStreams.lockFile(Path.of(site.cluster.aeronDirectory()), "ended", ALPHA));
-        expect(1, "has no value", Site.belay("kv", "get", "a", "--config", empty, "--aeron-dir", site.cluster.aeronDirectory()));
+        expect(4, "no store is configured", Commands.belay("kv", "status", "--config", empty, "--aeron-dir", nowhere));
+        expect(2, "--from needs the name", Commands.belay("kv", "get", "a", "--config", empty, "--from", "127.0.0.1:1"));
+        Files.createFile(StoreStreams.lockFile(Path.of(cluster.aeronDirectory()), "ended", ALPHA));
+        expect(1, "has no value", Commands.belay("kv", "get", "a", "--config", empty, "--aeron-dir", cluster.aeronDirectory()));
     }
 
     @Test
@@ -250,10 +249,10 @@ class KvCommandTest
         Await.until("both are well", () -> kv("status").out().matches("(?s).*alpha +owner.*beta +follows.*market limits.*"));
         await(0, "{\"copy\":\"beta\",\"state\":\"follows\",\"market\":\"limits\"", "status", "--json");
 
-        site.stopServing(BETA);
+        cluster.stores().stop(BETA);
         expect(1, "silent", kv("status"));
         await(4, "at node 'beta'", "get", "a", "--copy", BETA, "--timeout", "500ms");
-        site.serve(BETA);
-        awaitEqual(site.connect(STORE));
+        cluster.stores().serve(BETA);
+        awaitEqual(cluster.stores().connect(STORE));
     }
 }

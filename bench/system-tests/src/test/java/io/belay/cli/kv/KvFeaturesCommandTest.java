@@ -1,10 +1,10 @@
 package io.belay.cli.kv;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.awaitEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
 import io.belay.clock.Hlc;
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -34,7 +35,6 @@ import io.belay.kv.Pin;
 import io.belay.node.RunningNode;
 import io.belay.support.child.Jvm;
 import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,7 +62,7 @@ class KvFeaturesCommandTest
 
     @TempDir
     private static Path directory;
-    private static KvSite site;
+    private static Cluster cluster;
     private static RunningNode alpha;
     private static RunningNode beta;
     private static BelayStore store;
@@ -71,16 +71,16 @@ class KvFeaturesCommandTest
     @BeforeAll
     static void start()
     {
-        site = new KvSite(directory, STORE, OLD);
-        site.cluster.with("belay.kv." + OLD + ".format", "3").with("belay.replica.timeout", "5s")
+        cluster = Cluster.withDriver(directory).withStores(STORE, OLD)
+            .with("belay.kv." + OLD + ".format", "3").with("belay.replica.timeout", "5s")
             .with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "10ms");
-        alpha = site.cluster.start(ALPHA);
-        beta = site.cluster.start(BETA);
+        alpha = cluster.start(ALPHA);
+        beta = cluster.start(BETA);
         alpha.awaitOwner(STORE, 2);
-        site.serve(ALPHA);
-        site.serve(BETA);
-        config = site.cluster.file(ALPHA).toString();
-        store = site.connect(STORE);
+        cluster.stores().serve(ALPHA);
+        cluster.stores().serve(BETA);
+        config = cluster.file(ALPHA).toString();
+        store = cluster.stores().connect(STORE);
         store.put("first", "1");
         awaitEqual(store);
     }
@@ -89,7 +89,7 @@ class KvFeaturesCommandTest
     static void stop()
     {
         PROCESSES.forEach(Process::destroyForcibly);
-        site.close();
+        cluster.close();
     }
 
     private static String[] arguments(final String storeName, final String command, final Object... args)
@@ -363,7 +363,7 @@ class KvFeaturesCommandTest
         Await.until("an outcome is unknown", () ->
         {
             try (BelayStore client = BelayStore.connect(new BelayStore.Context(STORE)
-                .aeronDirectoryName(site.cluster.aeronDirectory()).answerHandler((answer) -> answers.add(0, answer.copy()))))
+                .aeronDirectoryName(cluster.aeronDirectory()).answerHandler((answer) -> answers.add(0, answer.copy()))))
             {
                 client.submit(batch);
             }
@@ -392,7 +392,7 @@ class KvFeaturesCommandTest
     @Test
     void shouldServeFormat3UntilItIsUpgraded()
     {
-        final BelayStore client = site.connect(OLD);
+        final BelayStore client = cluster.stores().connect(OLD);
         expect(0, "n\t100000000000000000000.5\n", old("txn", "put n 99999999999999999999 --ttl 1h", "add n 1.5 --min 0"));
         expect(0, "", old("txn", "if n > 0", "add n 1"));
         assertTrue(client.get("n").expiry() > 0);
@@ -402,11 +402,11 @@ class KvFeaturesCommandTest
         expect(6, "run 'belay kv upgrade'", old("put", "n", 1, "--keep-ttl"));
         expect(6, "run 'belay kv upgrade'", old("watch", "n"));
 
-        site.stopServing(BETA);
+        cluster.stores().stop(BETA);
         expect(4, "no replica responds at node 'beta'", old("upgrade"));
         expect(2, "are nodes", old("upgrade", "--no-replica", "bet"));
         expect(0, "belay.kv.old.format=4", expect(0, "was upgraded to format 4", old("upgrade", "--no-replica", BETA)));
-        site.serve(BETA);
+        cluster.stores().serve(BETA);
         awaitEqual(client);
         expect(0, "{\"store\":\"old\",\"format\":4,\"upgraded\":false,", old("upgrade", "--json"));
         expect(0, "1\n", old("add", "m", 1));
@@ -453,8 +453,8 @@ class KvFeaturesCommandTest
             {
                 if (getBuffer().isEmpty())
                 {
-                    site.stopServing(BETA);
-                    site.stopServing(ALPHA);
+                    cluster.stores().stop(BETA);
+                    cluster.stores().stop(ALPHA);
                 }
 
                 super.write(text, offset, length);

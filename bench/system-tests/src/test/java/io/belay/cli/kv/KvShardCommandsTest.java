@@ -1,22 +1,22 @@
 package io.belay.cli.kv;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.node.Cluster.GAMMA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.awaitEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Commands;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.ShardPlan;
 import io.belay.kv.UnusualClients;
 import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
-import io.belay.system.Site;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,32 +54,32 @@ class KvShardCommandsTest
 
     @TempDir
     private static Path directory;
-    private static KvSite site;
+    private static Cluster cluster;
     private static BelayStore store;
 
     @BeforeAll
     static void start() throws IOException
     {
-        site = new KvSite(directory, STORE, OLD, BROKEN).withSpareMarkets("second", "third", "absent");
-        site.cluster.withGamma().with("belay.markets", site.cluster.get("belay.markets") + "," + OLD + "," + BROKEN)
+        cluster = Cluster.withDriver(directory).withStore(STORE, "second", "third", "absent")
+            .withStores(OLD, BROKEN).withGamma()
             .with("belay.kv.old.format", "3").with("belay.market.absent.owner", GAMMA);
-        Files.createFile(Files.createDirectories(site.cluster.directoryOf(ALPHA).resolve("kv")).resolve(BROKEN));
-        store = site.start().connect(STORE);
+        Files.createFile(Files.createDirectories(cluster.directoryOf(ALPHA).resolve("kv")).resolve(BROKEN));
+        store = cluster.startAll().stores().connect(STORE);
         awaitEqual(store);
     }
 
     @AfterAll
     static void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     /** The words of the command are separated by spaces. The further arguments are passed as they are. */
     private static CommandRun kv(final String command, final Object... args)
     {
-        final Stream<Object> options = Stream.of("--config", site.cluster.file(ALPHA), "--store", STORE);
+        final Stream<Object> options = Stream.of("--config", cluster.file(ALPHA), "--store", STORE);
 
-        return Site.belay(Stream.<Stream<?>>of(Stream.of(("kv " + command).split(" ", -1)),
+        return Commands.belay(Stream.<Stream<?>>of(Stream.of(("kv " + command).split(" ", -1)),
             options.limit(command.contains("--store") ? 2 : 4), Stream.of(args)).flatMap((each) -> each).toArray());
     }
 
@@ -128,7 +128,7 @@ class KvShardCommandsTest
         expect(2, "specify where to split", kv("split"));
         expect(2, "specify what to merge", kv("merge m --to second"));
         expect(2, "specify what to merge", kv("merge --shard second"));
-        expect(2, "missing subcommand", Site.belay("kv", "partition"));
+        expect(2, "missing subcommand", Commands.belay("kv", "partition"));
         expect(2, "must be one character", kv("partition add-rule o/ --separator ::"));
         expect(2, "must be UTF-8 text", kv("partition add-rule ff --hex-keys"));
         expect(2, "Put -- before", kv("partition add o/ -hot"));
@@ -149,7 +149,7 @@ class KvShardCommandsTest
     {
         store.commit(new Batch().put("a", "1").put("b", "2").put("m", "3").put("x", "4"));
 
-        UnusualClients.withOldClient(new BelayStore.Context(STORE).aeronDirectoryName(site.cluster.aeronDirectory()), () ->
+        UnusualClients.withOldClient(new BelayStore.Context(STORE).aeronDirectoryName(cluster.aeronDirectory()), () ->
         {
             await(0, "split m --dry-run --json", "\"firstChange\":true,\"oldClients\":1", "1 is connected now");
             expect(6, "specify --yes", kv("split m"));
@@ -292,9 +292,9 @@ class KvShardCommandsTest
     @Order(12)
     void shouldReportNodesThatListDifferentMarkets()
     {
-        site.stopServing(BETA);
-        site.cluster.with("belay.kv.limits.markets", "limits,second,third");
-        site.serve(BETA);
+        cluster.stores().stop(BETA);
+        cluster.with("belay.kv.limits.markets", "limits,second,third");
+        cluster.stores().serve(BETA);
 
         await(1, "status", "differs between the nodes: alpha has limits,second,third,absent; beta has limits,second,third\\.");
     }

@@ -1,7 +1,7 @@
 package io.belay.cli.readers;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.client.Market;
 import io.belay.fanout.ResumeFile;
-import io.belay.node.Cluster;
-import io.belay.system.Child;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.system.CommandRun;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;

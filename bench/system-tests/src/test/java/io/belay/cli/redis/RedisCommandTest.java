@@ -1,6 +1,6 @@
 package io.belay.cli.redis;
 
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;

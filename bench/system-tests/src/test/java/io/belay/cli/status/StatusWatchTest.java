@@ -1,7 +1,7 @@
 package io.belay.cli.status;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
-import io.belay.node.Cluster;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.RunningNode;
-import io.belay.system.Child;
 import io.belay.system.CommandRun;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,7 +1,7 @@
 package io.belay.node.runtime;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.belay.client.BelayClient;
-import io.belay.node.Cluster;
-import io.belay.node.Machines;
+import io.belay.fixture.Cluster;
 import io.belay.node.NodeStatus;
 import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
@@ -49,7 +48,7 @@ class MarketGaugesTest
                 for (final String market : MARKETS)
                 {
                     Await.until("the hand-over of " + market,
-                        () -> clients.get(from).operator().handOver(market, other(from), Machines.TIMEOUT_NS).isDone());
+                        () -> clients.get(from).operator().handOver(market, other(from), Cluster.TIMEOUT_NS).isDone());
                     check(cluster, ALPHA);
                     check(cluster, BETA);
                 }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.node.Cluster;
-import io.belay.node.JournalContent;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
 import io.belay.node.RunningNode;
 import io.belay.replication.OwnerAgent;
 import io.belay.wake.YieldAfterWork;
@@ -153,7 +153,7 @@ class SharedThreadAgentTest
     @Test
     void shouldStoreLongAndShortFramesAtBothNodesAndFillOneThatComesBack()
     {
-        try (Cluster cluster = new Cluster(directory)
+        try (Cluster cluster = Cluster.withoutDriver(directory)
             .with("belay.threading", "SHARED").with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal"))
         {
             final RunningNode alpha = cluster.start(Cluster.ALPHA);

@@ -1,10 +1,10 @@
 package io.belay.cli.kv.bulk;
 
-import static io.belay.node.Cluster.ALPHA;
-import static io.belay.node.Cluster.BETA;
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.KvSite.awaitEqual;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.awaitEqual;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -19,9 +21,7 @@ import io.belay.kv.Item;
 import io.belay.kv.Range;
 import io.belay.kv.Statistic;
 import io.belay.kv.Timestamps;
-import io.belay.system.Child;
 import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,23 +65,23 @@ class ImportExportCommandTest
 
     @TempDir
     private static Path directory;
-    private static KvSite site;
+    private static Cluster cluster;
     private static BelayStore store;
 
     @BeforeAll
     static void start()
     {
-        site = new KvSite(directory, STORE, OLD);
-        site.cluster.with("belay.kv.old.format", "3");
-        site.start();
-        store = site.connect(STORE);
+        cluster = Cluster.withDriver(directory).withStores(STORE, OLD)
+            .with("belay.kv.old.format", "3");
+        cluster.startAll();
+        store = cluster.stores().connect(STORE);
         awaitEqual(store);
     }
 
     @AfterAll
     static void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     @BeforeEach
@@ -93,7 +93,7 @@ class ImportExportCommandTest
     private static String[] args(final String storeName, final String command, final Object... args)
     {
         return Stream.concat(
-            Stream.of("kv", command, "--config", site.cluster.file(ALPHA), "--store", storeName), Stream.of(args))
+            Stream.of("kv", command, "--config", cluster.file(ALPHA), "--store", storeName), Stream.of(args))
             .map(String::valueOf).toArray(String[]::new);
     }
 
@@ -249,7 +249,7 @@ class ImportExportCommandTest
         for (final String name : List.of(STORE, OLD))
         {
             final CommandRun run = expect(0, "imported=6002 expired=1", CommandRun.of(args(name, "import", file)));
-            final BelayStore client = site.connect(name);
+            final BelayStore client = cluster.stores().connect(name);
 
             assertEquals(OLD.equals(name), run.err().contains("format 3"), run::toString);
             assertEquals("5999", client.get("a").text());
@@ -313,7 +313,7 @@ class ImportExportCommandTest
         final List<Long> durableLines = new ArrayList<>();
         final List<String> stopped = new ArrayList<>(List.of(ALPHA, BETA));
         try (BelayStore client = BelayStore.connect(new BelayStore.Context(STORE).timeoutNs(TimeUnit.SECONDS.toNanos(4))
-            .aeronDirectoryName(site.cluster.aeronDirectory()).answerHandler((answer) -> answers.add(answer.copy()))))
+            .aeronDirectoryName(cluster.aeronDirectory()).answerHandler((answer) -> answers.add(answer.copy()))))
         {
             final BatchWriter writer = new BatchWriter(client, answers, new BatchWriter.Listener()
             {
@@ -326,14 +326,14 @@ class ImportExportCommandTest
                 @Override
                 public void onUnknownOutcome()
                 {
-                    stopped.forEach(site::serve);
+                    stopped.forEach(cluster.stores()::serve);
                     stopped.clear();
                     awaitEqual(store);
                 }
             });
 
             // The log accepts the batches, but no replica responds.
-            stopped.forEach(site::stopServing);
+            stopped.forEach(cluster.stores()::stop);
             for (int i = 1; i <= 1500; i++)
             {
                 writer.add(new Row(i, "a".getBytes(UTF_8), Integer.toString(i).getBytes(UTF_8), 0, 0));

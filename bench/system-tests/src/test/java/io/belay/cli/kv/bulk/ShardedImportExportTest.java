@@ -1,13 +1,16 @@
 package io.belay.cli.kv.bulk;
 
-import static io.belay.system.KvSite.STORE;
-import static io.belay.system.Site.expect;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.expect;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.StoreCalls;
 import io.belay.kv.Answer;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
@@ -15,11 +18,8 @@ import io.belay.kv.ShardPlan;
 import io.belay.kv.ShardPlanner;
 import io.belay.kv.Statistic;
 import io.belay.kv.StoreSurvey;
-import io.belay.node.Cluster;
 import io.belay.node.RunningNode;
-import io.belay.system.Child;
 import io.belay.system.CommandRun;
-import io.belay.system.KvSite;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,21 +64,21 @@ class ShardedImportExportTest
 
     @TempDir
     private static Path directory;
-    private static KvSite site;
+    private static Cluster cluster;
     private static RunningNode alpha;
     private static BelayStore store;
 
     @BeforeAll
     static void start()
     {
-        site = new KvSite(directory, STORE).withSpareMarkets("second", "third");
-        site.cluster.with("belay.market.failover.after", "300ms");
-        alpha = site.cluster.start(Cluster.ALPHA);
-        site.cluster.start(Cluster.BETA);
-        site.serve(Cluster.ALPHA);
-        site.serve(Cluster.BETA);
-        store = site.connect(STORE);
-        KvSite.awaitEqual(store);
+        cluster = Cluster.withDriver(directory).withStore(STORE, "second", "third")
+            .with("belay.market.failover.after", "300ms");
+        alpha = cluster.start(Cluster.ALPHA);
+        cluster.start(Cluster.BETA);
+        cluster.stores().serve(Cluster.ALPHA);
+        cluster.stores().serve(Cluster.BETA);
+        store = cluster.stores().connect(STORE);
+        StoreCalls.awaitEqual(store);
         change((planner) -> planner.split("t".getBytes(UTF_8), "third"));
         change((planner) -> planner.split("m".getBytes(UTF_8), "second"));
     }
@@ -86,7 +86,7 @@ class ShardedImportExportTest
     @AfterAll
     static void stop()
     {
-        site.close();
+        cluster.close();
     }
 
     private static void change(final Function<ShardPlanner, ShardPlan> plan)
@@ -96,7 +96,7 @@ class ShardedImportExportTest
 
     private static String[] args(final String command, final Object... args)
     {
-        return Stream.concat(Stream.of("kv", command, "--config", site.cluster.file(Cluster.ALPHA), "--timeout", "60s"),
+        return Stream.concat(Stream.of("kv", command, "--config", cluster.file(Cluster.ALPHA), "--timeout", "60s"),
             Stream.of(args)).map(String::valueOf).toArray(String[]::new);
     }
 
@@ -231,7 +231,7 @@ class ShardedImportExportTest
         final Queue<Answer> answers = new ArrayDeque<>();
         final List<Long> durableLines = new ArrayList<>();
         try (BelayStore client = BelayStore.connect(new BelayStore.Context(STORE).timeoutNs(TimeUnit.SECONDS.toNanos(60))
-            .aeronDirectoryName(site.cluster.aeronDirectory()).answerHandler((answer) -> answers.add(answer.copy()))))
+            .aeronDirectoryName(cluster.aeronDirectory()).answerHandler((answer) -> answers.add(answer.copy()))))
         {
             final BatchWriter writer = new BatchWriter(client, answers, new BatchWriter.Listener()
             {
