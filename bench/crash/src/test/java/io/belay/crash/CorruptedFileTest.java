@@ -16,7 +16,7 @@ class CorruptedFileTest
     private final CorruptedFile damaged = new CorruptedFile();
 
     @Test
-    void shouldExplainNothingWhileJournalsAreWhole()
+    void shouldNotExcuseAnExitWhileNoFileIsCorrupt()
     {
         damaged.onReader();
 
@@ -24,20 +24,20 @@ class CorruptedFileTest
     }
 
     @Test
-    void shouldExplainOnlyThatTheDamagedFileWasRefused()
+    void shouldExcuseOnlyAnExitThatReportsTheCorruptFile()
     {
         damaged.onReader();
         damaged.begin(JOURNAL, FILE);
 
         assertTrue(damaged.explains(3, REFUSAL));
-        assertTrue(damaged.explains(3, REFUSAL.replace("queue", "cycles")), "where the node has moved it");
+        assertTrue(damaged.explains(3, REFUSAL.replace("queue", "cycles")), "the node has moved the file");
         assertFalse(damaged.explains(70, REFUSAL));
         assertFalse(damaged.explains(3, REFUSAL.replace("alpha", "beta")));
         assertFalse(damaged.explains(3, REFUSAL.replace(".cq4", ".cq4t")));
     }
 
     @Test
-    void shouldExplainThatADiskIsGone()
+    void shouldExcuseAnExitAfterAnIoError()
     {
         damaged.onReader();
 
@@ -46,12 +46,12 @@ class CorruptedFileTest
     }
 
     @Test
-    void shouldExplainNothingOfAReaderThatStartedOnAWholeJournal()
+    void shouldNotExcuseAReaderThatStartedAfterTheRepair()
     {
         damaged.onReader();
         damaged.begin(JOURNAL, FILE);
         damaged.end();
-        assertTrue(damaged.explains(3, REFUSAL), "it was reading when the file was replaced");
+        assertTrue(damaged.explains(3, REFUSAL), "the reader was running when the file was replaced");
 
         damaged.onReader();
         assertFalse(damaged.explains(3, REFUSAL));

@@ -16,7 +16,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Which fault is next.
+ * Tests the order in which fault kinds are selected.
  */
 class FaultDeckTest
 {
@@ -29,7 +29,7 @@ class FaultDeckTest
 
     private final Random random = new Random(1);
 
-    private static FaultDeck whole(final List<FaultKind> kinds)
+    private static FaultDeck deckOf(final List<FaultKind> kinds)
     {
         return new FaultDeck(kinds, (kind) -> null);
     }
@@ -57,17 +57,17 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldDrawNothingWhenNothingFits()
+    void shouldDrawNoKindThatDoesNotApplyToThePair()
     {
-        assertFalse(whole(List.of(kind("partition-one-way"))).fits(SHARED));
-        assertNull(whole(List.of(kind("partition-one-way"))).draw(SHARED, true, true, random));
-        assertNull(whole(List.of(kind("mistake-two-owners"))).draw(OWN, false, false, random));
+        assertFalse(deckOf(List.of(kind("partition-one-way"))).fits(SHARED));
+        assertNull(deckOf(List.of(kind("partition-one-way"))).draw(SHARED, true, true, random));
+        assertNull(deckOf(List.of(kind("mistake-two-owners"))).draw(OWN, false, false, random));
     }
 
     @Test
-    void shouldDealNothingAgainBeforeAPairHasComeThatFitsTheRest()
+    void shouldRepeatNoKindWhileOthersNeedAnotherLayout()
     {
-        final FaultDeck deck = whole(List.of(kind("partition-one-way"), kind("kill-driver"), kind("kill-coordinator")));
+        final FaultDeck deck = deckOf(List.of(kind("partition-one-way"), kind("kill-driver"), kind("kill-coordinator")));
         assertTrue(deck.fits(EMBEDDED));
         assertFalse(deck.isDealtOut());
         assertEquals(kind("partition-one-way"), deck.draw(EMBEDDED, true, true, random));
@@ -76,7 +76,7 @@ class FaultDeckTest
         assertFalse(deck.isDealtOut());
 
         assertTrue(deck.fits(SHARED));
-        assertFalse(deck.fits(SHARED, EMBEDDED), "it has no coordinator");
+        assertFalse(deck.fits(SHARED, EMBEDDED), "that layout has no coordinator");
         assertTrue(deck.fits(OWN, EMBEDDED));
         deck.draw(OWN, true, true, random);
         deck.draw(OWN, true, true, random);
@@ -85,9 +85,9 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldGiveEveryKindItsTurnBeforeAnyHasItsNext()
+    void shouldDrawEveryKindBeforeRepeatingAny()
     {
-        final FaultDeck deck = whole(Faults.ALL);
+        final FaultDeck deck = deckOf(Faults.ALL);
         for (int round = 0; round < 3; round++)
         {
             final Set<String> names = new HashSet<>();
@@ -101,7 +101,7 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldDealAKindAsOftenAsItIsNamed()
+    void shouldDrawAKindAsOftenAsItIsNamed()
     {
         final Settings settings =
             new Settings(1, 1, 1, 1, List.of("kill", "kill-owner", "power-one"), Path.of("unused"), null, false, false);
@@ -109,7 +109,7 @@ class FaultDeckTest
         assertEquals(1, settings.turns("kill-both"));
         assertEquals(0, settings.turns("power-both"));
         final FaultKind often = kind("kill-owner");
-        final FaultDeck deck = whole(List.of(often, often, kind("kill-client")));
+        final FaultDeck deck = deckOf(List.of(often, often, kind("kill-client")));
         for (int i = 0; i < 3; i++)
         {
             final List<FaultKind> dealt = List.of(
@@ -119,9 +119,9 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldComeBackFirstToWhatDidNotFit()
+    void shouldDrawAPostponedKindFirst()
     {
-        final FaultDeck deck = whole(List.of(kind("mistake-two-owners"), kind("kill-owner"), kind("kill-client")));
+        final FaultDeck deck = deckOf(List.of(kind("mistake-two-owners"), kind("kill-owner"), kind("kill-client")));
         final Set<String> names = new HashSet<>();
         names.add(deck.draw(OWN, false, false, random).name());
         names.add(deck.draw(OWN, false, false, random).name());
@@ -130,10 +130,10 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldDealAgainWhatFoundNothingToDo()
+    void shouldDrawAKindAgainThatHadNoEffect()
     {
         final FaultKind owner = kind("kill-owner");
-        final FaultDeck deck = whole(List.of(owner, kind("kill-client")));
+        final FaultDeck deck = deckOf(List.of(owner, kind("kill-client")));
         deck.draw(OWN, true, true, random);
         deck.draw(OWN, true, true, random);
         deck.putBack(owner);
@@ -141,11 +141,11 @@ class FaultDeckTest
     }
 
     @Test
-    void shouldDealTheSameWhenTheSeedIsTheSame()
+    void shouldDrawTheSameOrderForTheSameSeed()
     {
         final Random twin = new Random(1);
-        final FaultDeck deck = whole(Faults.ALL);
-        final FaultDeck other = whole(Faults.ALL);
+        final FaultDeck deck = deckOf(Faults.ALL);
+        final FaultDeck other = deckOf(Faults.ALL);
         for (int i = 0; i < 100; i++)
         {
             assertEquals(deck.draw(OWN, true, true, random), other.draw(OWN, true, true, twin));

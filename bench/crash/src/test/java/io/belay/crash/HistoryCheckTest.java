@@ -17,7 +17,7 @@ import io.belay.bench.audit.Violations.Kind;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the checker flags, and what it lets pass: histories of twenty appends that were made by hand, and then spoiled.
+ * Each test alters a valid history of twenty appends, and checks which violations are reported.
  */
 class HistoryCheckTest
 {
@@ -66,10 +66,10 @@ class HistoryCheckTest
         return 1000 + txid;
     }
 
-    private static Append ended(final Append append, final AppendState fate)
+    private static Append withState(final Append append, final AppendState state)
     {
         return new Append(
-            append.clientId(), append.clientSequence(), append.marketId(), append.number(), append.crc(), fate,
+            append.clientId(), append.clientSequence(), append.marketId(), append.number(), append.crc(), state,
             append.txid(), append.epoch(), append.hlc(), append.sentNs(), append.endedNs(), append.w(),
             append.isRepeated(), append.tries());
     }
@@ -115,7 +115,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAcknowledgedAppendWhoseTxidHoldsAnother()
+    void shouldFlagADifferentFrameAtAnAcknowledgedTxid()
     {
         final Frame other = new Frame(MARKET, 6, 5, EPOCH, hlc(5), CLIENT + 1, 5, 999, 1, 1);
         alpha.set(4, other);
@@ -125,7 +125,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAWholeMarketThatIsGone()
+    void shouldFlagAMissingMarket()
     {
         alpha.clear();
         beta.clear();
@@ -133,7 +133,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAFrameThatIsThereTwice()
+    void shouldFlagADuplicateFrame()
     {
         final Frame twice = numbered(frame(4), COUNT + 1, hlc(COUNT + 1));
         alpha.add(twice);
@@ -142,7 +142,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnEventThatWasAppendedOnceAndIsThereUnderTwoSequences()
+    void shouldFlagOneEventStoredUnderTwoSequences()
     {
         final Frame twice =
             new Frame(MARKET, COUNT + 2, COUNT + 1, EPOCH, hlc(COUNT + 1), CLIENT, COUNT + 1, 104, crc(4), 1);
@@ -152,7 +152,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagTwoEventsThatAreThereUnderOneSequence()
+    void shouldFlagTwoEventsStoredUnderOneSequence()
     {
         final Append last = appends.get(COUNT - 1);
         appends.set(COUNT - 1,
@@ -171,7 +171,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagFramesThatChangedPlaces()
+    void shouldFlagSwappedFrames()
     {
         for (final List<Frame> journal : List.of(alpha, beta))
         {
@@ -183,7 +183,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAppendThatWasSentAfterAnAcknowledgementAndStandsBeforeIt()
+    void shouldFlagAnOrderThatContradictsRealTime()
     {
         final Append late = appends.get(2);
         appends.set(2, new Append(late.clientId(), late.clientSequence(), late.marketId(), late.number(), late.crc(),
@@ -192,7 +192,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagBytesThatAreNotThoseThatWereSent()
+    void shouldFlagAnAlteredPayload()
     {
         final Frame frame = frame(5);
         final Frame altered = new Frame(MARKET, frame.position(), 5, EPOCH, frame.hlc(), CLIENT, 5, 105, 1, 1);
@@ -202,7 +202,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnotherEpochOrTimeThanAcknowledged()
+    void shouldFlagAnEpochOrTimestampThatDiffersFromTheAcknowledgement()
     {
         final Frame frame = frame(5);
         alpha.set(4, new Frame(MARKET, frame.position(), 5, EPOCH + 1, frame.hlc(), CLIENT, 5, 105, frame.crc(), 1));
@@ -212,9 +212,9 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagJournalsThatPartWhereNothingWasAcknowledged()
+    void shouldFlagJournalsThatDivergeInAnUnacknowledgedFrame()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.UNKNOWN));
+        appends.set(COUNT - 1, withState(appends.get(COUNT - 1), AppendState.UNKNOWN));
         beta.remove(COUNT - 1);
         assertFound(Kind.ALTERED);
         assertEquals(0, check().count(Kind.LOST));
@@ -223,7 +223,7 @@ class HistoryCheckTest
     @Test
     void shouldFlagATxidThatIsMissing()
     {
-        appends.set(9, ended(appends.get(9), AppendState.UNKNOWN));
+        appends.set(9, withState(appends.get(9), AppendState.UNKNOWN));
         alpha.remove(9);
         beta.remove(9);
         assertFound(Kind.GAP);
@@ -232,35 +232,35 @@ class HistoryCheckTest
     @Test
     void shouldFlagATimestampThatDoesNotIncrease()
     {
-        appends.set(9, ended(appends.get(9), AppendState.UNKNOWN));
+        appends.set(9, withState(appends.get(9), AppendState.UNKNOWN));
         alpha.set(9, numbered(frame(10), 10, hlc(9)));
         beta.set(9, numbered(frame(10), 10, hlc(9)));
         assertFound(Kind.TIME);
     }
 
     @Test
-    void shouldFlagWhatWasRefusedAndIsThereAllTheSame()
+    void shouldFlagAStoredAppendThatWasRefused()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.REFUSED));
+        appends.set(COUNT - 1, withState(appends.get(COUNT - 1), AppendState.REFUSED));
         assertFound(Kind.INVENTED);
     }
 
     @Test
-    void shouldFlagWhatNobodySent()
+    void shouldFlagAFrameThatNoClientSent()
     {
         appends.remove(COUNT - 1);
         assertFound(Kind.INVENTED);
     }
 
     @Test
-    void shouldFlagAnAcknowledgementOfWhatWasSentInASilence()
+    void shouldFlagAnAppendSentAndAcknowledgedDuringAnOutage()
     {
         final Violations found = check(List.of(), List.of(new Span(10 * MS - 1, 12 * MS, "a sync failed")));
         assertEquals(2, found.count(Kind.UNDUE), found::toString);
     }
 
-    /** Acknowledged on one disk, in the epoch of node 1. */
-    private static Append alone(final Append append, final boolean isRepeated, final int tries)
+    /** Returns the append as acknowledged at W=1, in an epoch of node 1. */
+    private static Append atW1(final Append append, final boolean isRepeated, final int tries)
     {
         return new Append(
             append.clientId(), append.clientSequence(), append.marketId(), append.number(), append.crc(), append.fate(),
@@ -268,24 +268,24 @@ class HistoryCheckTest
             tries);
     }
 
-    private static Frame alone(final Frame frame)
+    private static Frame atW1(final Frame frame)
     {
         return new Frame(
             frame.marketId(), frame.position(), frame.txid(), ALPHAS_EPOCH, frame.hlc(), frame.clientId(),
             frame.clientSequence(), frame.number(), frame.crc(), frame.entryCrc());
     }
 
-    private void lastAlone(final boolean isRepeated)
+    private void acknowledgeLastAtW1(final boolean isRepeated)
     {
-        appends.set(COUNT - 1, alone(appends.get(COUNT - 1), isRepeated, isRepeated ? 2 : 1));
-        alpha.set(COUNT - 1, alone(alpha.get(COUNT - 1)));
-        beta.set(COUNT - 1, alone(beta.get(COUNT - 1)));
+        appends.set(COUNT - 1, atW1(appends.get(COUNT - 1), isRepeated, isRepeated ? 2 : 1));
+        alpha.set(COUNT - 1, atW1(alpha.get(COUNT - 1)));
+        beta.set(COUNT - 1, atW1(beta.get(COUNT - 1)));
     }
 
     @Test
-    void shouldLetAJournalHoldAnEarlierAttemptOfWhatTheOtherNodeAcknowledgedAlone()
+    void shouldAcceptAnEarlierAttemptOfAW1AppendAtThePeerUntilCatchUp()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         beta.set(COUNT - 1, frame(appends.get(COUNT - 1).txid()));
         final Violations found = new HistoryCheck(appends)
             .holdsAlready("alpha", 0, Map.of(MARKET, alpha), List.of())
@@ -296,14 +296,14 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAppendThatWasRefusedForGoodWhenItWasSentAgain()
+    void shouldFlagAResendThatWasPermanentlyRefused()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.DISOWNED));
+        appends.set(COUNT - 1, withState(appends.get(COUNT - 1), AppendState.DISOWNED));
         assertFound(Kind.DISOWNED);
     }
 
     @Test
-    void shouldFlagAnAppendThatWasSentAgainAndIsThereUnderAnotherSequence()
+    void shouldFlagAResendStoredUnderAnotherSequence()
     {
         final Append last = appends.get(COUNT - 1);
         appends.set(COUNT - 1, new Append(last.clientId(), COUNT + 1, last.marketId(), last.number(), last.crc(),
@@ -312,9 +312,9 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAppendAcknowledgedOnOneDiskInATermThatNeedsTwo()
+    void shouldFlagAW1AcknowledgementInAnEpochThatIsNotDegraded()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         for (final Set<Long> degradedEpochs : List.of(Set.<Long>of(), Set.of(ALPHAS_EPOCH - (1 << 16)), Set.of(BETAS_EPOCH)))
         {
             assertEquals(1, new QuorumCheck(appends).checkDegradedAcks(degradedEpochs).violations().count(Kind.UNDUE),
@@ -323,9 +323,9 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAppendOnOneDiskThatIsNotOnThatOne()
+    void shouldFlagAW1AppendThatItsOwnerLacks()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         alpha.remove(COUNT - 1);
         assertEquals(1, check(List.of(), List.of()).count(Kind.LOST));
         assertEquals(1, check(List.of(new Span(0, 99 * MS, "power cut of the other", 1)), List.of()).count(Kind.LOST));
@@ -333,9 +333,9 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagBeforeAnythingIsBroughtUpToDateOnlyWhatAJournalMustHoldAlready()
+    void shouldRequireOnlyTheAppendsThatANodeAcknowledgedBeforeCatchUp()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         final Map<Long, List<Frame>> shorter = Map.of(MARKET, alpha.subList(0, COUNT - 1));
         final HistoryCheck check = new HistoryCheck(appends);
         assertEquals(0, check.holdsAlready("beta", 1, shorter, List.of()).violations().count());
@@ -345,45 +345,45 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldFlagAnAppendOnTwoDisksThatIsNotOnTheOneThatWasCut()
+    void shouldFlagAW2AppendLostInThePowerCutOfOneNode()
     {
         alpha.remove(COUNT - 1);
         assertEquals(1, check(List.of(new Span(0, 99 * MS, "power cut", 0)), List.of()).count(Kind.LOST));
     }
 
     @Test
-    void shouldFlagAnAppendOnOneDiskWhoseSyncHadFailed()
+    void shouldFlagAW1AcknowledgementAfterAFailedFsync()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         final Span atAlpha = new Span(COUNT * MS - 1, 99 * MS, "a sync failed", 0);
         assertEquals(1, check(List.of(), List.of(atAlpha)).count(Kind.UNDUE));
     }
 
     @Test
-    void shouldPassAnAppendOnOneDiskWhileTheOtherIsDownOrCutOff()
+    void shouldAcceptAW1AppendWhileThePeerIsDownOrPartitioned()
     {
-        lastAlone(false);
+        acknowledgeLastAtW1(false);
         final Violations found = check(List.of(), List.of(
             new Span(COUNT * MS - 1, 99 * MS, "killed", 1), new Span(COUNT * MS - 1, 99 * MS, "partition")));
         assertTrue(found.isEmpty(), found::toString);
     }
 
     @Test
-    void shouldPassAnAppendOnOneDiskInATermThatSaysSoAndWhatItHasInherited()
+    void shouldAcceptW1AppendsThatADegradedEpochWroteOrInherited()
     {
-        lastAlone(false);
-        for (final long soleEpoch : new long[]{ALPHAS_EPOCH, ALPHAS_EPOCH + (1 << 16)})
+        acknowledgeLastAtW1(false);
+        for (final long degradedEpoch : new long[]{ALPHAS_EPOCH, ALPHAS_EPOCH + (1 << 16)})
         {
-            assertTrue(new QuorumCheck(appends).checkDegradedAcks(Set.of(soleEpoch)).violations().isEmpty());
+            assertTrue(new QuorumCheck(appends).checkDegradedAcks(Set.of(degradedEpoch)).violations().isEmpty());
         }
 
-        lastAlone(true);
+        acknowledgeLastAtW1(true);
         assertTrue(new QuorumCheck(appends).checkDegradedAcks(Set.of(BETAS_EPOCH)).violations().isEmpty(),
-            "an heir answers for what it has inherited from another node");
+            "a new owner may acknowledge a resend of an append that it has inherited");
     }
 
     @Test
-    void shouldPassAnAppendThatWasSentAgainBehindALaterOneAndWhoseTimeWasNotTold()
+    void shouldAcceptAResendStoredAfterALaterAppendAndAcknowledgedWithoutATimestamp()
     {
         final Append last = appends.get(COUNT - 1);
         final Append again = new Append(last.clientId(), COUNT - 1, last.marketId(), last.number(), last.crc(), last.fate(),
@@ -400,7 +400,7 @@ class HistoryCheckTest
         }
 
         assertTrue(check().isEmpty(), () -> check().toString());
-        appends.set(COUNT - 1, alone(ended(again, AppendState.UNKNOWN), false, 1));
+        appends.set(COUNT - 1, atW1(withState(again, AppendState.UNKNOWN), false, 1));
         assertFound(Kind.REORDERED);
     }
 
@@ -412,15 +412,15 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldPassWhatIsAsItWasAcknowledged()
+    void shouldAcceptJournalsThatMatchTheAcknowledgements()
     {
         assertTrue(check().isEmpty(), () -> check().toString());
     }
 
     @Test
-    void shouldPassAnAppendOfUnknownFateThatIsThereOrIsNot()
+    void shouldAcceptAnUnknownOutcomeWhetherStoredOrNot()
     {
-        appends.set(COUNT - 1, ended(appends.get(COUNT - 1), AppendState.UNKNOWN));
+        appends.set(COUNT - 1, withState(appends.get(COUNT - 1), AppendState.UNKNOWN));
         assertTrue(check().isEmpty(), () -> check().toString());
         alpha.remove(COUNT - 1);
         beta.remove(COUNT - 1);
@@ -428,7 +428,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldPassALossInATimeOfDoubt()
+    void shouldAcceptTheLossOfAnAppendThatOverlapsAPowerCutOfBothNodes()
     {
         alpha.remove(COUNT - 1);
         beta.remove(COUNT - 1);
@@ -439,7 +439,7 @@ class HistoryCheckTest
     }
 
     @Test
-    void shouldPassAnAcknowledgementThatIsHeardInASilenceOfWhatWasSentBefore()
+    void shouldAcceptAnAcknowledgementDuringAnOutageForAnEarlierAppend()
     {
         final Append last = appends.get(COUNT - 1);
         appends.set(COUNT - 1, new Append(CLIENT, COUNT, MARKET, last.number(), last.crc(), AppendState.DURABLE, COUNT, EPOCH,

@@ -33,7 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * What the checks see of a real journal.
+ * Tests how the checks read a real journal.
  */
 class JournalFramesTest
 {
@@ -92,7 +92,7 @@ class JournalFramesTest
     }
 
     @Test
-    void shouldFlagWhatWasAcknowledgedAndThenTakenBack() throws IOException
+    void shouldFlagAcknowledgedFramesThatWereSuperseded() throws IOException
     {
         try (ChronicleJournal journal = open())
         {
@@ -132,7 +132,7 @@ class JournalFramesTest
     }
 
     @Test
-    void shouldReadOnFromWhereAnEarlierCheckHasEnded() throws IOException
+    void shouldResumeReadingAfterTheCheckedPrefix() throws IOException
     {
         try (ChronicleJournal journal = open())
         {

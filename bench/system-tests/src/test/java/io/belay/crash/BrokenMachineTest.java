@@ -11,10 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Power, disks, network and clocks fail under real processes, some of which are killed meanwhile. Apart from
- * {@link CrashRunTest}, so that a build runs the two side by side.
- */
+/** Runs the crash harness with faults of power, disks, the network and clocks, mixed with kills. */
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)
 class BrokenMachineTest
@@ -24,7 +21,7 @@ class BrokenMachineTest
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldLoseNothingAcknowledgedWhateverBreaks() throws Exception
+    void shouldKeepAcknowledgedAppendsUnderPowerDiskNetworkAndClockFaults() throws Exception
     {
         FaultRounds.assertNothingLost(
             directory, List.of("power", "disk", "partition", "link", "clock", "kill-owner", "kill-standby", "kill-both"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An archive of classes, made of what a first process has loaded.
+ * Tests the class data archive of the crash harness.
  */
 @Tag("slow")
 class ClassArchiveTest
@@ -30,10 +30,10 @@ class ClassArchiveTest
     }
 
     @Test
-    void shouldStartLaterProcessesFromWhatTheFirstHaveLoaded() throws IOException, InterruptedException
+    void shouldArchiveTheClassesOfTheFirstProcessForLaterOnes() throws IOException, InterruptedException
     {
         final Path assembled = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter((place) -> place.endsWith("belay.jar")).map(Path::of).findFirst().orElseThrow();
+            .filter((entry) -> entry.endsWith("belay.jar")).map(Path::of).findFirst().orElseThrow();
         final Path jar = Files.copy(assembled, directory.resolve("belay.jar"));
         Files.createSymbolicLink(directory.resolve("lib"), assembled.resolveSibling("lib"));
         final ClassArchive classes = new ClassArchive(directory, JavaCommand.ofThisProcess().with(List.of(), jar.toString()),

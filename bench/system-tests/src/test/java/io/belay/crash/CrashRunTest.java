@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes are killed and stopped. */
+/** Tests the options of {@code belay crash}, and runs it with kills and pauses. */
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)
 class CrashRunTest
@@ -31,15 +31,15 @@ class CrashRunTest
 
     private int crash(final String... options)
     {
-        final String[] words = new String[options.length + 1];
-        words[0] = "crash";
-        System.arraycopy(options, 0, words, 1, options.length);
+        final String[] arguments = new String[options.length + 1];
+        arguments[0] = "crash";
+        System.arraycopy(options, 0, arguments, 1, options.length);
 
-        return Belay.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(words);
+        return Belay.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(arguments);
     }
 
     @Test
-    void shouldEndWithUsageWhenOptionsAreWrong()
+    void shouldExitWithAUsageErrorForInvalidOptions()
     {
         assertEquals(2, crash("--rounds", "0"));
         assertEquals(2, crash("--only", "kill,flood"));
@@ -50,7 +50,7 @@ class CrashRunTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception
+    void shouldRejectANonEmptyDirectory() throws Exception
     {
         Files.writeString(directory.resolve("something"), "");
         assertEquals(6, crash("--rounds", "1", "--dir", directory.toString()));
@@ -59,7 +59,7 @@ class CrashRunTest
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldLoseNothingAcknowledgedWhateverHappens() throws Exception
+    void shouldKeepAcknowledgedAppendsUnderKillsAndPauses() throws Exception
     {
         FaultRounds.assertNothingLost(directory, List.of("kill", "pause"));
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The power fails under the file of a key-value store. */
+/** Tests {@code belay crash kv}, which cuts the power of the disk of a key-value store. */
 @Timeout(300)
 @Tag("slow")
 class KvPowerCutsTest
@@ -37,7 +37,7 @@ class KvPowerCutsTest
     private final StringWriter err = new StringWriter();
 
     @Test
-    void shouldRefuseWrongOptionsAndADirectoryThatHoldsSomething() throws IOException
+    void shouldRejectInvalidOptionsAndANonEmptyDirectory() throws IOException
     {
         Files.writeString(directory.resolve("something"), "");
 
@@ -48,7 +48,7 @@ class KvPowerCutsTest
     }
 
     @Test
-    void shouldFindAStoreUnlikeTheModelWhenItLacksAFrameOrHasOthers() throws IOException
+    void shouldDetectAStoreWithMissingOrDifferentFrames() throws IOException
     {
         final KvScript script = new KvScript(1);
         final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
@@ -82,7 +82,7 @@ class KvPowerCutsTest
         assumeFalse(err.toString().contains("cannot mount a disk on this machine"), err::toString);
         assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
         assertTrue(out.toString().contains("cuts on ext4: 2, violations: 0"), out::toString);
-        assertFalse(Files.exists(directory.resolve("store-1")), "neither mount nor image stays");
+        assertFalse(Files.exists(directory.resolve("store-1")), "the mount point was not removed");
     }
 
     private int cut(final String... options)

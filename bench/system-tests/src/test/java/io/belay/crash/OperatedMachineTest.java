@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators give commands, right and wrong ones, to real processes, some of which are killed meanwhile. */
+/** Runs the crash harness with the commands and mistakes of an operator, mixed with kills. */
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)
 class OperatedMachineTest
@@ -21,7 +21,7 @@ class OperatedMachineTest
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldLoseNothingAcknowledgedWhateverOperatorsDo() throws Exception
+    void shouldKeepAcknowledgedAppendsUnderOperatorCommandsAndMistakes() throws Exception
     {
         FaultRounds.assertNothingLost(directory, List.of("operator", "mistake", "kill-owner", "kill-standby"));
     }
