@@ -1,253 +1,218 @@
 package io.belay.crash;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.fixture.Host;
+import io.belay.fixture.Service;
 import org.agrona.IoUtil;
 
-/** What ordinarily happens to programs that run for long. Each ends by itself, and leaves a site that has to go on. */
+/** The operational faults that a long-running installation meets. Each ends without a command to Belay. */
 enum Circumstance
 {
-    /** After a power cut all machines are switched on at once. */
-    STARTED_TOGETHER("started all together")
+    /** All processes start at the same time, as after a power cut. */
+    STARTED_TOGETHER
     {
         @Override
-        void happen(final Site site, final SitePart ignored, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            for (final SitePart part : SitePart.values())
-            {
-                site.service(part).kill();
-            }
-
-            for (final SitePart part : SitePart.values())
-            {
-                site.service(part).start();
-            }
+            workload.services.kill(workload.services.all());
+            workload.services.startAll();
         }
     },
-    /** It comes back with nothing, and the coordinators have chosen another leader since it was there. */
-    REPLACED("replaced after an election")
+    /** A process returns without its files, after another coordinator has been restarted. */
+    REPLACED(Component.COORDINATOR)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            site.service(part).kill();
-            final SitePart other = SitePart.C2 == part ? SitePart.C3 : SitePart.C2;
-            site.service(other).kill();
-            site.service(other).start();
-            site.pass(HOLD_MS);
-            if (SitePart.DRIVER == part)
+            target.kill();
+            killAndStart(workload.services.get("c2"));
+            workload.services.runFor(STEP_MS);
+            if (Component.DRIVER.serviceName.equals(target.name()))
             {
-                IoUtil.delete(site.machine.sharedMemory().resolve(Path.of(SitePart.AERON).getFileName()).toFile(), true);
+                IoUtil.delete(workload.host.resolve(workload.host.aeronDirectory()).toFile(), false);
             }
-            else if (!part.isReader()) // Who loses its place begins with the first frame, and that is no fault.
+            else if (!Component.READER.serviceName.equals(target.name())) // Without its position, a reader just starts again.
             {
-                IoUtil.delete(site.files(part).toFile(), true);
+                IoUtil.delete(workload.host.resolve(workload.services.filesOf(target.name())).toFile(), false);
             }
 
-            site.service(part).start();
+            target.start();
         }
     },
-    FULL_DISK("disk full")
+    FULL_DISK(Component.READER)
     {
         @Override
-        boolean concerns(final SitePart part)
+        void apply(final TradingWorkload workload, final Service target)
         {
-            return Site.ON_VOLUMES.contains(part);
-        }
-
-        @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
-        {
-            site.volume(part).fill();
-            site.pass(HOLD_MS * steps);
-            site.volume(part).free();
+            final Path disk = workload.services.filesOf(target.name()).getParent();
+            workload.host.fill(disk);
+            workload.services.runFor(DURATION_MS);
+            workload.host.free(disk);
         }
     },
-    HANGING_DISK("disk hanging")
+    STALLED_DISK(Component.NODE)
     {
         @Override
-        boolean concerns(final SitePart part)
+        void apply(final TradingWorkload workload, final Service target) throws IOException
         {
-            return SitePart.DRIVER != part && SitePart.SERVER != part && SitePart.TRADER != part; // These have none.
-        }
-
-        @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
-        {
-            site.service(part).control().disk(FaultControl.Mode.HOLD, 0);
-            site.pass(HOLD_MS * steps);
-            site.service(part).control().disk(FaultControl.Mode.HEALTHY, 0);
+            workload.faults.stallDisk(target);
+            workload.services.runFor(DURATION_MS);
+            workload.faults.heal();
         }
     },
-    /** Of the owner's machine, which may have the leading coordinator, too. */
-    HANGING_MACHINE("disk of a whole machine hanging")
+    /** The owner shares its stalled disk with a coordinator. A soak run tries each of them, and so also the leader. */
+    STALLED_MACHINE
     {
         @Override
-        void happen(final Site site, final SitePart ignored, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target) throws IOException
         {
-            for (final SitePart coordinator : List.of(SitePart.C1, SitePart.C2, SitePart.C3))
+            for (final String coordinator : TradingWorkload.COORDINATORS.subList(0, STEPS))
             {
-                final SitePart node = site.owner();
-                site.service(coordinator).control().disk(FaultControl.Mode.HOLD, 0);
-                site.service(node).control().disk(FaultControl.Mode.HOLD, 0);
-                site.awaitAcknowledged(1);
-                site.service(coordinator).control().disk(FaultControl.Mode.HEALTHY, 0);
-                site.service(node).control().disk(FaultControl.Mode.HEALTHY, 0);
-                site.awaitWell();
+                workload.faults.stallDisk(workload.services.get(coordinator));
+                workload.faults.stallDisk(workload.owner());
+                workload.awaitAcknowledged(1);
+                workload.faults.heal();
+                workload.awaitHealthy();
             }
         }
     },
-    FULL_MEMORY("`/dev/shm` full")
+    FULL_SHARED_MEMORY
     {
         @Override
-        void happen(final Site site, final SitePart ignored, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            final Path ballast = site.machine.sharedMemory().resolve("ballast");
-            fill(ballast);
-            site.pass(HOLD_MS * steps);
-            Files.delete(ballast);
+            workload.host.fill(Host.SHARED_MEMORY);
+            workload.services.runFor(DURATION_MS);
+            workload.host.free(Host.SHARED_MEMORY);
         }
     },
-    CLOCK_SET("wall clock set")
+    CLOCK_JUMP(Component.DRIVER)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target) throws IOException
         {
-            site.service(part).control().clockOffsetNs(TimeUnit.HOURS.toNanos(1));
-            site.pass(HOLD_MS * steps);
-            site.service(part).control().clockOffsetNs(0);
+            workload.faults.shiftClock(target, Duration.ofHours(1));
+            workload.services.runFor(DURATION_MS);
+            workload.faults.heal();
         }
     },
-    SILENT_NAMES("silent name service")
+    STALLED_NAME_SERVICE(Component.NODE)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            site.machine.knowNames(false);
-            site.service(part).kill();
-            site.service(part).start();
-            site.pass(HOLD_MS * steps);
-            site.machine.knowNames(true);
+            workload.host.stallNameService();
+            killAndStart(target);
+            workload.services.runFor(DURATION_MS);
+            workload.host.heal();
         }
     },
-    STOPPED("stopped for 15 s")
+    PAUSED(Component.COORDINATOR)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            SystemProgram.run("kill", "-STOP", Long.toString(site.service(part).pid()));
-            site.pass(HOLD_MS * steps);
-            SystemProgram.run("kill", "-CONT", Long.toString(site.service(part).pid()));
+            workload.services.pause(List.of(target.pid()));
+            workload.services.runFor(DURATION_MS);
+            workload.services.resume();
         }
     },
-    DOCUMENTED_PORTS("only the documented ports open")
+    /** A start and a failover work behind a firewall. Remote readers also need ephemeral ports, so they resume afterwards. */
+    ONLY_DOCUMENTED_PORTS
     {
         @Override
-        String whyNot()
+        void apply(final TradingWorkload workload, final Service target) throws IOException
         {
-            return SystemProgram.exists("nft") ? null : "no nft";
-        }
-
-        @Override
-        void happen(final Site site, final SitePart ignored, final int steps) throws IOException, InterruptedException
-        {
-            site.machine.openOnly(SitePart.PORTS); // Distant readers need those that their system gives them, too.
-            STARTED_TOGETHER.happen(site, ignored, steps);
-            site.awaitAcknowledged(2);
-            final Service owner = site.service(site.owner());
+            workload.host.allowOnlyUdpPorts(TradingWorkload.PORTS);
+            STARTED_TOGETHER.apply(workload, target);
+            workload.awaitAcknowledged(2);
+            final Service owner = workload.owner();
             owner.kill();
-            site.awaitAcknowledged(1); // The coordinators are heard.
+            workload.awaitAcknowledged(1); // This needs the coordinators.
             owner.start();
-            site.machine.openAll();
+            workload.host.heal();
         }
     },
-    ANOTHER_USER("another user")
+    /** The other user may read all files, because the JVM might otherwise exit before it has loaded a class of Belay. */
+    ANOTHER_USER(Component.READ_SERVER)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            site.service(part).kill();
-            site.service(part).start(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
-            site.service(part).awaitReady(HOLD_MS * steps); // Or it says which file it may not read, and ends.
-            site.service(part).kill();
-            site.service(part).start();
+            target.kill();
+            target.startUnsupervised(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
+                "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"));
+            final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DURATION_MS);
+            workload.services.await(
+                "the fault has not ended", () -> target.isReady() || !target.isAlive() || System.nanoTime() - endNs > 0);
+            killAndStart(target);
+            assumeTrue(target.messages().stream().noneMatch((line) -> line.matches("(setpriv|env|Error): .*")),
+                () -> "cannot start a JVM as another user: " + target.messages());
         }
     },
-    KILLED_AT_START("killed at each step of its start")
+    /** The kills are spread evenly over the time that a start takes. */
+    KILLED_DURING_START(Component.NODE)
     {
         @Override
-        void happen(final Site site, final SitePart part, final int steps) throws IOException, InterruptedException
+        void apply(final TradingWorkload workload, final Service target)
         {
-            for (int i = 0; i < 4 * steps; i++)
+            final int kills = 4 * STEPS;
+            for (int i = 1; i <= kills; i++)
             {
-                site.service(part).kill();
-                site.service(part).start();
-                Thread.sleep(START_MS * (i + 1) / (4L * steps)); // A kill comes at any time: that is what is tried.
+                killAndStart(target);
+                workload.services.runFor(START_MS * i / kills);
             }
 
-            site.service(part).kill();
-            site.service(part).start();
+            killAndStart(target);
         }
     };
 
-    /** Longer than each timeout that somebody who is away for a moment must not run into. */
-    private static final long HOLD_MS = 5_000;
+    private static final boolean IS_SOAK = Boolean.getBoolean("belay.test.soak");
+    private static final int STEPS = IS_SOAK ? 3 : 1;
+    /** Longer than the timeouts that detect a failed peer. */
+    private static final long STEP_MS = 5_000;
+    private static final long DURATION_MS = STEP_MS * STEPS;
     private static final long START_MS = 3_000;
 
-    private final String words;
+    private final Component usualTarget;
 
-    Circumstance(final String words)
+    /** A fault of the whole host. */
+    Circumstance()
     {
-        this.words = words;
+        this(null);
     }
 
-    /** Why it cannot be brought about here, or null. */
-    String whyNot()
+    /** A fault of one process. A soak run applies it to the other kinds of process too. */
+    Circumstance(final Component usualTarget)
     {
-        return null;
+        this.usualTarget = usualTarget;
     }
 
-    boolean concerns(final SitePart part)
+    /** Returns the targets of this run. For a fault of the whole host, that is a single null. */
+    List<Component> targets()
     {
-        return true;
-    }
-
-    /** Whether it comes over all at once. */
-    boolean isForAll()
-    {
-        return STARTED_TOGETHER == this || HANGING_MACHINE == this || FULL_MEMORY == this || DOCUMENTED_PORTS == this;
-    }
-
-    /** @param steps one for a quick look, three for what the words say. */
-    abstract void happen(Site site, SitePart part, int steps) throws IOException, InterruptedException;
-
-    private static void fill(final Path ballast) throws IOException
-    {
-        final byte[] block = new byte[1 << 16];
-        try (OutputStream out = Files.newOutputStream(ballast))
+        if (!IS_SOAK || null == usualTarget)
         {
-            while (true)
-            {
-                out.write(block);
-            }
+            return Collections.singletonList(usualTarget);
         }
-        catch (final IOException full)
-        {
-            if (!full.getMessage().contains("No space left"))
-            {
-                throw full;
-            }
-        }
+
+        return FULL_DISK == this || STALLED_DISK == this ? Component.WITH_DISK : List.of(Component.values());
     }
 
-    @Override
-    public String toString()
+    /** Injects the fault, and returns when it has ended. */
+    abstract void apply(TradingWorkload workload, Service target) throws IOException;
+
+    private static void killAndStart(final Service service)
     {
-        return words;
+        service.kill();
+        service.start();
     }
 }

@@ -11,12 +11,12 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A trading process on a machine without a node: {@code MARKET COUNT NODE=HOST:PORT…}. It appends the numbers 1 to COUNT at an
- * even pace and prints a line for each outcome, until it is told something.
+ * A client on a machine without a node: {@code MARKET NODE=HOST:PORT...}. It appends consecutive numbers at a constant rate, and
+ * prints a line for each outcome. After any input, it waits for the remaining outcomes and exits.
  */
 public final class RemoteTraderProgram
 {
-    private static final long PACE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Long2LongHashMap numbers = new Long2LongHashMap(0);
     private final PrintStream out = new PrintStream(System.out, false);
@@ -35,7 +35,7 @@ public final class RemoteTraderProgram
     {
         final BelayClient.Context context = new BelayClient.Context()
             .resendBufferLength(1 << 20).outcomeHandler(this::onOutcome).connectTimeoutNs(TimeUnit.MINUTES.toNanos(1));
-        for (int i = 2; i < args.length; i++)
+        for (int i = 1; i < args.length; i++)
         {
             final String[] node = args[i].split("=", 2);
             context.remoteNode(node[0], node[1]);
@@ -44,12 +44,16 @@ public final class RemoteTraderProgram
         try (BelayClient client = BelayClient.connect(context))
         {
             final Market market = client.market(args[0]);
-            final long count = Long.parseLong(args[1]);
             out.println("READY");
             long dueNs = System.nanoTime();
-            for (long number = 1; number <= count && System.in.available() == 0; dueNs += PACE_NS)
+            for (long number = 1; System.in.available() == 0; dueNs += INTERVAL_NS)
             {
-                client.await(Math.max(1, dueNs - System.nanoTime()));
+                do
+                {
+                    client.await(Math.max(1, dueNs - System.nanoTime()));
+                }
+                while (dueNs - System.nanoTime() > 0);
+
                 buffer.putLong(0, number);
                 final long sequence = market.append(buffer, 0, Long.BYTES);
                 if (Market.TRY_LATER != sequence)
@@ -62,7 +66,7 @@ public final class RemoteTraderProgram
 
             while (client.inFlight() > 0)
             {
-                client.await(PACE_NS);
+                client.await(INTERVAL_NS);
             }
         }
 

@@ -1,8 +1,13 @@
 package io.belay.crash;
 
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -10,101 +15,146 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.JournalFrames;
+import io.belay.bench.load.MachineLock;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.Network;
+import io.belay.fixture.Service;
+import io.belay.fixture.Services;
+import io.belay.node.CoordinatorConfig;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three machines as the manual sets them up live through a bad day without an operator. */
-@EnabledIfSystemProperty(named = "belay.test.circumstances", matches = "all|THREE_MACHINES")
+/**
+ * Applies a series of faults to the layout that the manual recommends: two machines with a media driver and a node that contains
+ * a coordinator, and a third machine with another coordinator. A client on the third machine appends over the network.
+ */
+@Tag("slow")
+@ExtendWith(MachineLock.Shared.class)
 class ThreeMachinesTest
 {
-    private static final long STEADY_MS = 3_000;
+    private static final String THIRD = "third";
+    /** The number of acknowledgements that counts as progress. */
+    private static final int PROGRESS = 50;
 
-    @TempDir
+    private final TraderOutput acks = new TraderOutput();
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
-    private ThreeMachines site;
+    private Cluster cluster;
+    private Services services;
+    private SystemCallFaults faults;
+    private Service trader;
 
-    private void say(final String what)
+    @BeforeEach
+    void start() throws IOException
     {
-        System.out.println(what + ": longest pause of trading " + site.acks.longestMs() + " ms");
+        cluster = Cluster.inNamespaces(directory, Network.Family.IPV4, ALPHA, BETA, THIRD)
+            .with("belay.node.alpha.clients", "alpha:20125").with("belay.node.beta.clients", "beta:20125")
+            .with(CoordinatorConfig.MEMBERS, "c1@alpha:9100,c2@beta:9100,c3@third:9100")
+            .with("belay.market.standby.lost", "ARBITER").with("belay.market.degrade.after", "500ms");
+        services = cluster.services().restartAfterExit();
+        services.addDriver(ALPHA);
+        services.addDriver(BETA);
+        services.addNode(ALPHA, ALPHA, CoordinatorConfig.MEMBER, "c1");
+        services.addNode(BETA, BETA, CoordinatorConfig.MEMBER, "c2");
+        services.addCoordinator("c3", THIRD);
+        faults = new SystemCallFaults(cluster);
+        services.startAll();
+        services.await("a process is not ready", services::areAllReady);
+
+        trader = services.addProgram("trader", THIRD, RemoteTraderProgram.class, BTC, "alpha=alpha:20125", "beta=beta:20125");
+        trader.withParser(acks::parse).startUnsupervised(List.of());
     }
 
-    private void rest() throws Exception
+    @AfterEach
+    void close()
     {
-        final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STEADY_MS);
-        site.await("quiet", () -> System.nanoTime() - endNs > 0);
-    }
-
-    private void restart(final String name) throws Exception
-    {
-        site.service(name).stop();
-        site.service(name).start();
-        site.awaitW(2);
-        rest();
+        CloseHelper.close(cluster);
     }
 
     @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldGoOnWithoutAnOperatorAndLoseNoAppend() throws Exception
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void shouldRecoverWithoutAnOperatorAndLoseNoAppend() throws IOException
     {
-        assumeTrue(null == PrivateMachine.whyNot(), PrivateMachine::whyNot);
-        assumeTrue(null == FaultLibrary.whyNot(), FaultLibrary::whyNot);
-        site = ThreeMachines.start(directory.resolve("site"));
-        try
+        awaitHealthy();
+        report("no fault");
+
+        faults.stallDisk(services.get(ALPHA));
+        awaitAppends(1);
+        faults.heal();
+        awaitAppends(2);
+        report("the disk of the owner's machine stalls");
+
+        services.get(BETA).kill();
+        awaitAppends(1);
+        services.get(BETA).start();
+        awaitAppends(2);
+        services.get("c3").kill();
+        IoUtil.delete(services.filesOf("c3").toFile(), false);
+        services.get("c3").start();
+        awaitHealthy();
+        report("a node is killed, and a coordinator is replaced after an election");
+
+        cluster.network().partition(BETA);
+        awaitAppends(1); // This needs the vote of the replaced coordinator.
+        cluster.network().heal();
+        awaitAppends(2);
+        report("a machine is cut off from the network");
+
+        for (final String name : List.of(ALPHA, BETA, "c3"))
         {
-            site.awaitW(2);
-            rest();
-            say("all machines well");
-
-            site.service("alpha").control().disk(FaultControl.Mode.HOLD, 0);
-            site.awaitW(1);
-            site.service("alpha").control().disk(FaultControl.Mode.HEALTHY, 0);
-            site.awaitW(2);
-            say("the disk of the owner's machine stands still");
-
-            site.service("beta").kill(); // Whichever coordinator led, another one does when it is back.
-            site.awaitW(1);
-            site.service("beta").start();
-            site.awaitW(2);
-            site.service("c3").kill();
-            IoUtil.delete(site.directory("c3").toFile(), true);
-            site.service("c3").start();
-            site.service("c3").awaitReady(TimeUnit.MINUTES.toMillis(2));
-            rest();
-            say("a node killed, and a coordinator replaced after the election");
-
-            site.cut(2, true);
-            site.awaitW(1); // The replaced coordinator has a say in it.
-            site.cut(2, false);
-            site.awaitW(2);
-            say("a machine cut off");
-
-            restart("alpha");
-            restart("beta");
-            restart("c3");
-            say("each restarted in turn");
-            site.endTrading();
-            assertNothingIsLost();
+            services.get(name).stop();
+            services.get(name).start();
+            awaitHealthy();
         }
-        finally
-        {
-            site.close();
-        }
+        report("each node is restarted in turn");
+
+        trader.writeLine("end");
+        assertEquals(0, trader.awaitExit(), trader::toString);
+        assertJournalsMatchAcknowledgements();
     }
 
-    private void assertNothingIsLost() throws Exception
+    private void awaitHealthy()
     {
-        final Map<Long, Long> numbers = new TreeMap<>();
-        site.acks.all().forEach((ack) -> numbers.put(ack[0], ack[1]));
-        assertEquals(site.acks.all().size(), numbers.size(), "an append has two outcomes");
-        for (final String node : List.of("alpha", "beta"))
+        services.await("a process is not ready", () -> !trader.isAlive() || services.areAllReady());
+        awaitAppends(2);
+        services.await("a coordinator does not participate",
+            () -> 0 == services.runAt(ALPHA, "cluster", "members", "--config", services.configFile(ALPHA).toString()));
+    }
+
+    private void awaitAppends(final int w)
+    {
+        final int count = acks.count();
+        services.await("no appends are acknowledged at W=" + w, () ->
         {
-            final Map<Long, Long> held = new TreeMap<>();
-            JournalFrames.read(site.directory(node).resolve("journal"), (frame, buffer, offset) ->
-                held.merge(buffer.getLong(offset), frame.txid(), (one, other) -> -1L)); // Twice is wrong, too.
-            assertEquals(numbers, held, node);
+            assertTrue(trader.isAlive(), services::toString);
+
+            return acks.count() > count + PROGRESS && w == acks.last().w();
+        });
+    }
+
+    private void report(final String fault)
+    {
+        System.out.println(fault + ": longest pause of appends " + acks.takeLongestPauseMs() + " ms");
+    }
+
+    private void assertJournalsMatchAcknowledgements() throws IOException
+    {
+        final Map<Long, Long> txidByNumber = new TreeMap<>();
+        acks.all().forEach((ack) -> assertNull(txidByNumber.put(ack.number(), ack.txid()), "an append has two outcomes"));
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            final Map<Long, Long> stored = new TreeMap<>();
+            JournalFrames.read(services.filesOf(node).resolve("journal"), (frame, buffer, offset) ->
+                stored.merge(buffer.getLong(offset), frame.txid(), (first, duplicate) -> -1L));
+            assertEquals(txidByNumber, stored, node);
         }
     }
 }

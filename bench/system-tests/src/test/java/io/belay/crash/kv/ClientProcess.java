@@ -37,10 +37,10 @@ final class ClientProcess implements AutoCloseable
     }
 
     /** Starts the process, and waits until it has connected. */
-    ClientProcess(final TwoMachines machines)
+    ClientProcess(final ShardedStore store)
     {
-        process = LineProtocol.start("the client process", ClientProgram.class, machines.clientArguments());
-        LineProtocol.await(process, ClientProgram.READY, TwoMachines.TIMEOUT_NS);
+        process = LineProtocol.start("the client process", ClientProgram.class, store.clientArguments());
+        LineProtocol.await(process, ClientProgram.READY, ShardedStore.TIMEOUT_NS);
     }
 
     long pid()
@@ -66,7 +66,7 @@ final class ClientProcess implements AutoCloseable
         process.writeLine(String.join(" ", pending.value(), history.key(KEY), history.key(MARKER)));
         try
         {
-            pending.record(Long.parseLong(LineProtocol.await(process, ClientProgram.DONE, TwoMachines.TIMEOUT_NS)));
+            pending.record(Long.parseLong(LineProtocol.await(process, ClientProgram.DONE, ShardedStore.TIMEOUT_NS)));
             pending = null;
             writeCount.incrementAndGet();
         }

@@ -26,7 +26,7 @@ public final class ClientProgram
     public static void main(final String[] args) throws IOException
     {
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-        try (BelayStore store = BelayStore.connect(TwoMachines.context(Stream.of(args).toList())))
+        try (BelayStore store = BelayStore.connect(ShardedStore.context(Stream.of(args).toList())))
         {
             System.out.println(READY);
             for (String line = input.readLine(); null != line; line = input.readLine())

@@ -1,8 +1,8 @@
 package io.belay.crash.kv;
 
-import static io.belay.crash.kv.TwoMachines.Part.DRIVER;
-import static io.belay.crash.kv.TwoMachines.Part.NODE;
-import static io.belay.crash.kv.TwoMachines.Part.REPLICA;
+import static io.belay.crash.kv.Fault.Part.DRIVER;
+import static io.belay.crash.kv.Fault.Part.NODE;
+import static io.belay.crash.kv.Fault.Part.REPLICA;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,8 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-import io.belay.bench.process.RunException;
+import io.belay.fixture.Ownership;
+import io.belay.fixture.Service;
+import org.agrona.IoUtil;
 
 /**
  * The faults under which histories are recorded. A short pause is shorter than the failover time, unless the machine is busy. A
@@ -41,11 +44,24 @@ enum Fault
     private final Action action;
     private final Role role;
     @SuppressWarnings("ImmutableEnumChecker") // The array is never changed.
-    private final TwoMachines.Part[] parts;
+    private final Part[] parts;
 
     private enum Action
     {
         KILL, KILL_AND_EMPTY, SHORT_PAUSE, LONG_PAUSE, HAND_OVER, PARTITION, ONE_WAY_PARTITION
+    }
+
+    /** The processes of a machine, each with the prefix that precedes the node's name in the name of its service. */
+    enum Part
+    {
+        DRIVER("driver-"), NODE(""), REPLICA("kv-");
+
+        private final String prefix;
+
+        Part(final String prefix)
+        {
+            this.prefix = prefix;
+        }
     }
 
     private enum Role
@@ -53,7 +69,7 @@ enum Fault
         OWNER, STANDBY, CLIENT
     }
 
-    Fault(final Action action, final Role role, final TwoMachines.Part... parts)
+    Fault(final Action action, final Role role, final Fault.Part... parts)
     {
         this.action = action;
         this.role = role;
@@ -80,7 +96,7 @@ enum Fault
     }
 
     /** Starts what the fault needs beyond the usual clients. */
-    void prepare(final Workload workload) throws RunException, InterruptedException
+    void prepare(final Workload workload)
     {
         if (Role.CLIENT == role)
         {
@@ -89,7 +105,7 @@ enum Fault
     }
 
     /** Injects this fault once the cluster is healthy, and returns when the nodes and replicas are running again. */
-    void inject(final TwoMachines machines, final Workload workload) throws RunException, InterruptedException
+    void inject(final ShardedStore store, final Workload workload) throws InterruptedException
     {
         if (Role.CLIENT == role)
         {
@@ -97,46 +113,50 @@ enum Fault
             return;
         }
 
-        final TwoMachines.Roles roles = machines.awaitHealthy();
+        final Ownership.Roles roles = store.awaitHealthy();
         final String node = Role.OWNER == role ? roles.owner() : roles.standby();
+        final List<Service> targets = Stream.of(parts).map((part) -> store.services.get(part.prefix + node)).toList();
         switch (action)
         {
             case KILL, KILL_AND_EMPTY ->
             {
-                machines.kill(node, parts);
-                awaitEffect(machines, workload, roles);
+                store.services.kill(targets);
+                awaitEffect(store, workload, roles);
                 if (Action.KILL_AND_EMPTY == action)
                 {
-                    machines.deleteReplica(node);
+                    IoUtil.delete(store.services.filesOf(REPLICA.prefix + node).toFile(), false);
+                }
+                if (List.of(parts).contains(DRIVER))
+                {
+                    IoUtil.delete(store.services.aeronDirectory(node).toFile(), false); // As a reboot does.
                 }
                 workload.restartMissing();
             }
             case SHORT_PAUSE, LONG_PAUSE ->
             {
                 final boolean isLong = Action.LONG_PAUSE == action;
-                machines.pause(node, parts);
+                store.services.pause(targets.stream().map(Service::pid).toList());
                 final long endNs = System.nanoTime() +
-                    TimeUnit.MILLISECONDS.toNanos(isLong ? 2 * TwoMachines.FAILOVER_MS : TwoMachines.FAILOVER_MS / 2);
+                    TimeUnit.MILLISECONDS.toNanos(isLong ? 2 * ShardedStore.FAILOVER_MS : ShardedStore.FAILOVER_MS / 2);
                 if (isLong)
                 {
-                    awaitEffect(machines, workload, roles);
+                    awaitEffect(store, workload, roles);
                 }
                 workload.await("the pause has not ended", () -> System.nanoTime() - endNs >= 0);
-                machines.resume();
+                store.services.resume();
             }
-            case HAND_OVER -> machines.handOver(roles.market());
+            case HAND_OVER -> store.services.market(ShardedStore.FIRST).handOver();
             case PARTITION, ONE_WAY_PARTITION ->
             {
-                machines.silence(Action.PARTITION == action ? new String[]{node, roles.standby()} : new String[]{node});
-                awaitEffect(machines, workload, roles);
-                machines.silence();
+                store.relay.dropOnlyFrom(Action.PARTITION == action ? new String[]{node, roles.standby()} : new String[]{node});
+                awaitEffect(store, workload, roles);
+                store.relay.dropOnlyFrom();
             }
         }
     }
 
     /** The market stops without its standby. Otherwise writes continue, and a reader tries the old owner's replica. */
-    private void awaitEffect(final TwoMachines machines, final Workload workload, final TwoMachines.Roles roles)
-        throws RunException, InterruptedException
+    private void awaitEffect(final ShardedStore store, final Workload workload, final Ownership.Roles roles)
     {
         if (Role.STANDBY == role)
         {
@@ -146,7 +166,7 @@ enum Fault
 
         if (!List.of(parts).equals(List.of(REPLICA)))
         {
-            machines.awaitTakeover(roles);
+            store.services.market(ShardedStore.FIRST).awaitTakeover(roles);
         }
         workload.awaitWrites();
         workload.awaitReadAt(roles.owner());

@@ -1,6 +1,6 @@
 package io.belay.crash.kv;
 
-import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.crash.kv.ShardedStore.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.MachineLock;
+import io.belay.fixture.Cluster;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
 import io.belay.kv.ShardMap;
@@ -28,6 +29,7 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>
  * By default each {@link Fault} occurs once. {@code -Dbelay.test.rounds=N} sets the number of faults, and
  * {@code -Dbelay.test.faults=KILL_OWNER,HAND_OVER} selects kinds. {@code -Dbelay.test.seed=N} repeats the faults of an earlier
- * run, but not its timing. Every wait has a timeout of its own.
+ * run, but not its timing. The test's timeout allows for a soak run; every wait has a shorter one.
  */
 @Tag("slow")
 @ExtendWith(MachineLock.Exclusive.class)
@@ -49,7 +51,8 @@ class KvHistoryTest
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
-    private TwoMachines machines;
+    private Cluster cluster;
+    private ShardedStore store;
     private BelayStore observer;
     private Workload workload;
     private WatchCheck watch;
@@ -66,17 +69,18 @@ class KvHistoryTest
     private final Map<String, Integer> rejectedCounts = new TreeMap<>();
 
     @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void shouldBeStrictlySerializableUnderKillsPausesPartitionsAndMoves() throws Exception
     {
         final String names = System.getProperty("belay.test.faults");
         final List<Fault> kinds =
             null == names ? List.of(Fault.values()) : Stream.of(names.split(",", -1)).map(Fault::valueOf).toList();
-        machines = new TwoMachines(directory.resolve("cluster"));
-        machines.start();
-        observer = BelayStore.connect(machines.context());
-        watch = new WatchCheck(machines.context());
-        workload = new Workload(machines, SEED);
-        moves = new Moves(machines.context(), watch::hasReached);
+        cluster = Cluster.ofProcesses(directory);
+        store = new ShardedStore(cluster);
+        observer = BelayStore.connect(store.context());
+        watch = new WatchCheck(store.context());
+        workload = new Workload(store, SEED);
+        moves = new Moves(store.context(), watch::hasReached);
 
         final List<Fault> faults = Fault.schedule(kinds, SEED, Integer.getInteger("belay.test.rounds", kinds.size()));
         for (final Fault fault : faults)
@@ -128,13 +132,13 @@ class KvHistoryTest
 
     private void recordHistories(final Fault fault) throws Exception
     {
-        machines.awaitHealthy();
+        store.awaitHealthy();
         final long leaseHits = leaseHits();
         watch.start();
         workload.start(isSplit);
         if (isSplit)
         {
-            machines.separateOwners();
+            store.separateOwners();
             while (!moves.hasCreatedAllShards() && moves.cancelledCount() < EXTRA_ROUNDS_MAX)
             {
                 moves.begin(workload);
@@ -145,16 +149,16 @@ class KvHistoryTest
         workload.await("no read is served under a lease", () -> leaseHits() > leaseHits);
         fault.prepare(workload);
 
-        final long epoch = machines.awaitHealthy().epoch();
+        final long epoch = store.awaitHealthy().epoch();
         if (isSplit)
         {
             moves.begin(workload);
         }
-        fault.inject(machines, workload);
+        fault.inject(store, workload);
         moves.awaitEnd(workload);
 
         workload.awaitProgressOfAll();
-        newEpochCount += machines.awaitHealthy().epoch() > epoch ? 1 : 0;
+        newEpochCount += store.awaitHealthy().epoch() > epoch ? 1 : 0;
         workload.stop();
     }
 
@@ -222,7 +226,7 @@ class KvHistoryTest
 
     private void assertReplicasAreEqual(final String shard) throws Exception
     {
-        machines.await("the replicas of " + shard + " are not at the same txid", () ->
+        store.services.await("the replicas of " + shard + " are not at the same txid", () ->
         {
             final Map<String, CopyStatus> replicas = new TreeMap<>();
             observer.shards().statistics(shard)
@@ -242,6 +246,6 @@ class KvHistoryTest
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(workload, moves, watch, observer, machines);
+        CloseHelper.closeAll(workload, moves, watch, observer, cluster);
     }
 }

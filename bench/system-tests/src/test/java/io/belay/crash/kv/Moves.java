@@ -1,8 +1,8 @@
 package io.belay.crash.kv;
 
-import static io.belay.crash.kv.TwoMachines.FIRST;
-import static io.belay.crash.kv.TwoMachines.SECOND;
-import static io.belay.crash.kv.TwoMachines.THIRD;
+import static io.belay.crash.kv.ShardedStore.FIRST;
+import static io.belay.crash.kv.ShardedStore.SECOND;
+import static io.belay.crash.kv.ShardedStore.THIRD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
-import io.belay.bench.process.RunException;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Result;
 import io.belay.kv.ShardMap;
@@ -61,7 +60,7 @@ final class Moves implements AutoCloseable
     }
 
     /** Begins the next move in the background, and waits until the store has accepted it. */
-    void begin(final Workload workload) throws RunException, InterruptedException
+    void begin(final Workload workload)
     {
         // A range that returns to a shard loses its history there, so the watch must have passed the last move.
         workload.await("the watch has not passed the last move", () -> hasWatchReached.test(movedTimestamp));
@@ -96,7 +95,7 @@ final class Moves implements AutoCloseable
     }
 
     /** Waits until the move is complete or cancelled. The methods below must not be called before that. */
-    void awaitEnd(final Workload workload) throws RunException, InterruptedException
+    void awaitEnd(final Workload workload)
     {
         workload.await("the move has not ended", thread::isDone);
         thread.join();

@@ -101,7 +101,7 @@ final class WatchCheck implements AutoCloseable
             .forEach((item) -> expected.add(new Write(end, item.getKey(), Step.ABSENT)));
         expected.add(new Write(end, END, ""));
 
-        assertIterableEquals(expected, received.get(TwoMachines.TIMEOUT_NS, TimeUnit.NANOSECONDS), "the changes of the watch");
+        assertIterableEquals(expected, received.get(ShardedStore.TIMEOUT_NS, TimeUnit.NANOSECONDS), "the changes of the watch");
 
         return count;
     }

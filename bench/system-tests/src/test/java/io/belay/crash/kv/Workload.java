@@ -1,6 +1,6 @@
 package io.belay.crash.kv;
 
-import static io.belay.bench.process.LocalCluster.NODES;
+import static io.belay.crash.kv.ShardedStore.NODES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.bench.process.RunException;
 import io.belay.kv.BelayStore;
 import io.belay.kv.StoreLock;
 import org.agrona.CloseHelper;
@@ -37,7 +36,7 @@ final class Workload implements AutoCloseable
 {
     private static final int WRITER_COUNT = 5;
     private static final int LOCAL_WRITER_COUNT = 2;
-    private static final long SHORT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(TwoMachines.FAILOVER_MS * 3 / 5);
+    private static final long SHORT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(ShardedStore.FAILOVER_MS * 3 / 5);
     /** Histories are short, because the checker's search is exponential at worst. */
     private static final int CALLS_PER_HISTORY = 40;
     /** The number of successful calls that counts as progress. */
@@ -47,7 +46,7 @@ final class Workload implements AutoCloseable
     /** The time between two calls of a local writer in a split store, which leaves the CPU to the slower calls across shards. */
     private static final long LOCAL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(30);
 
-    private final TwoMachines machines;
+    private final ShardedStore store;
     /** Resolves the unknown outcomes of the local writers, and makes the final reads. */
     private final BelayStore resender;
     /** Resolves those of the other writers, and may therefore wait for a shard that has stopped. */
@@ -113,20 +112,20 @@ final class Workload implements AutoCloseable
         }
     }
 
-    Workload(final TwoMachines machines, final long seed)
+    Workload(final ShardedStore store, final long seed)
     {
-        this.machines = machines;
-        resender = BelayStore.connect(machines.context());
-        distributedResender = BelayStore.connect(machines.context());
+        this.store = store;
+        resender = BelayStore.connect(store.context());
+        distributedResender = BelayStore.connect(store.context());
         for (int i = 0; i < WRITER_COUNT; i++)
         {
-            final long timeoutNs = 0 == i % 2 ? TwoMachines.TIMEOUT_NS : SHORT_TIMEOUT_NS;
-            writers.add(new RecordingClient("w" + i, seed + 7919L * i, machines.context().timeoutNs(timeoutNs),
+            final long timeoutNs = 0 == i % 2 ? ShardedStore.TIMEOUT_NS : SHORT_TIMEOUT_NS;
+            writers.add(new RecordingClient("w" + i, seed + 7919L * i, store.context().timeoutNs(timeoutNs),
                 i < LOCAL_WRITER_COUNT ? resender : distributedResender, this::onWrite));
         }
         for (final String node : NODES)
         {
-            final BelayStore.Context context = machines.context().copy(node).timeoutNs(SHORT_TIMEOUT_NS);
+            final BelayStore.Context context = store.context().copy(node).timeoutNs(SHORT_TIMEOUT_NS);
             readers.put(node, new Reader(
                 new RecordingClient("at-" + node, seed, context, resender, this::onWrite), new ArrayBlockingQueue<>(1)));
         }
@@ -178,21 +177,21 @@ final class Workload implements AutoCloseable
     }
 
     /** Restarts the processes that were killed, and waits until they are ready. */
-    void restartMissing() throws RunException, InterruptedException
+    void restartMissing()
     {
         isThrottled = true;
-        machines.launchMissing();
-        await("a process is not ready", machines::areAllReady);
+        store.services.startAll();
+        await("a process is not ready", store.services::areAllReady);
         isThrottled = false;
     }
 
     /** Adds a client in another process until it has been interrupted, and waits until it has written. */
-    void startClientProcess() throws RunException, InterruptedException
+    void startClientProcess()
     {
         if (null == clientProcess || clientProcess.isKilled())
         {
             isThrottled = true;
-            clientProcess = new ClientProcess(machines);
+            clientProcess = new ClientProcess(store);
             isThrottled = false;
         }
 
@@ -203,7 +202,7 @@ final class Workload implements AutoCloseable
         awaitClientProcess();
     }
 
-    private void awaitClientProcess() throws RunException, InterruptedException
+    private void awaitClientProcess()
     {
         await("the client process does not write", growsBy(1, clientProcess.writeCount::get));
     }
@@ -212,15 +211,15 @@ final class Workload implements AutoCloseable
      * Pauses the client process, in a split store at a moment when it holds a lock. It is then killed, or resumed once a lock
      * resolver has finished its transaction.
      */
-    void interruptClientProcess(final boolean isKilled) throws RunException, InterruptedException
+    void interruptClientProcess(final boolean isKilled) throws InterruptedException
     {
         await("the client process is never paused with a lock", () ->
         {
-            machines.pause(clientProcess);
+            store.services.pause(List.of(clientProcess.pid()));
             final boolean isCaught = !isDistributed || hasClientProcessLock();
             if (!isCaught)
             {
-                machines.resume();
+                store.services.resume();
             }
 
             return isCaught;
@@ -232,7 +231,7 @@ final class Workload implements AutoCloseable
 
         await("the lock of the client process is not resolved", () -> !hasClientProcessLock());
         awaitWrites();
-        machines.resume();
+        store.services.resume();
         if (!isKilled)
         {
             awaitClientProcess();
@@ -268,7 +267,7 @@ final class Workload implements AutoCloseable
      * Stops the clients once every outcome is known, requires that no lock is left, and ends each history with a scan, which
      * reveals a lost write. No write overlaps these scans, so they are linearizable across shards too.
      */
-    void stop() throws RunException, InterruptedException
+    void stop()
     {
         isRunning = false;
         await("a client has not stopped", () -> threads.stream().allMatch(CompletableFuture::isDone));
@@ -306,7 +305,7 @@ final class Workload implements AutoCloseable
     }
 
     /** Waits until every client has read successfully, and every writer has written. */
-    void awaitProgressOfAll() throws RunException, InterruptedException
+    void awaitProgressOfAll()
     {
         final List<BooleanSupplier> conditions = Stream.concat(
             clients().map((client) -> client.readCount), writers.stream().map((writer) -> writer.writeCount))
@@ -315,30 +314,30 @@ final class Workload implements AutoCloseable
     }
 
     /** Waits for more acknowledged writes in the first shard than can have been in flight. */
-    void awaitWrites() throws RunException, InterruptedException
+    void awaitWrites()
     {
         await("no write is acknowledged", growsBy(PROGRESS * localWriters().size(),
             () -> localWriters().stream().mapToLong((client) -> client.writeCount.get()).sum()));
     }
 
     /** Waits until a call of a local writer has timed out. */
-    void awaitTimeout() throws RunException, InterruptedException
+    void awaitTimeout()
     {
         await("no call times out", growsBy(1,
             () -> localWriters().stream().mapToLong((client) -> client.failureCount.get() + client.unknownCount.get()).sum()));
     }
 
     /** Waits until the reader that is pinned to a node has begun and ended another read, successfully or not. */
-    void awaitReadAt(final String node) throws RunException, InterruptedException
+    void awaitReadAt(final String node)
     {
         final RecordingClient reader = readers.get(node).client();
         await("no read ends at " + node, growsBy(2, () -> reader.readCount.get() + reader.failureCount.get()));
     }
 
     /** Waits for a condition, and fails as soon as a client has failed. */
-    void await(final String failure, final BooleanSupplier condition) throws RunException, InterruptedException
+    void await(final String failure, final BooleanSupplier condition)
     {
-        machines.await(failure, () ->
+        store.services.await(failure, () ->
         {
             threads.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
             return condition.getAsBoolean();
