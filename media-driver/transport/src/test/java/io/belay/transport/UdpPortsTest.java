@@ -25,7 +25,7 @@ class UdpPortsTest
     void shouldAvoidEphemeralPortRange() throws IOException
     {
         assumeTrue(Files.exists(GIVEN_AWAY), "this is no Linux");
-        final int first = Integer.parseInt(Files.readString(GIVEN_AWAY).strip().split("\\s+", 2)[0]);
+        final int first = Integer.parseInt(Files.readAllLines(GIVEN_AWAY).get(0).split("\\s+", 2)[0]);
         assumeTrue(first >= 32_768, "this machine gives away more ports than usual");
 
         final int port = UdpPorts.free();
