@@ -15,6 +15,7 @@
   </licenses>
 
   <modules>
+    <module>scripts/checkstyle</module>
     <module>sbe-schemas</module>
     <module>sbe-schemas/support</module>
     <module>journal/transfer</module>
@@ -40,15 +41,16 @@
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
-    <!-- The version that Chronicle uses, which lmdbjava shares. -->
-    <jnr-ffi.version>2.2.15</jnr-ffi.version>
+    <!-- Chronicle asks for older versions of these two libraries. -->
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <jna.version>5.19.1</jna.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <fastcsv.version>4.1.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
@@ -65,7 +67,9 @@
     <errorprone.version>2.42.0</errorprone.version>
 
     <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>
-    <!-- -Derrorprone.options=-XepDisableAllChecks gives a faster local build. Committed code must pass the checks. -->
+    <!-- The files that Checkstyle checks, and a regular expression for those that Error Prone does not. -->
+    <lint.included>**/*.java</lint.included>
+    <lint.excluded>none</lint.excluded>
     <errorprone.options>-Xep:MissingSummary:OFF</errorprone.options>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
     <belay.jvm.extra/>
@@ -76,6 +80,10 @@
     <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
          process. -->
     <belay.test.processes>1</belay.test.processes>
+    <!-- For each test method and lifecycle method that has no @Timeout. -->
+    <belay.test.timeout>5m</belay.test.timeout>
+    <!-- The tags of the tests that do not run. scripts/test overrides this. -->
+    <excludedGroups>benchmark,soak</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -289,6 +297,16 @@
         <version>${jnr-ffi.version}</version>
       </dependency>
       <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna-platform</artifactId>
+        <version>${jna.version}</version>
+      </dependency>
+      <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>bom</artifactId>
         <version>${aws-sdk.version}</version>
@@ -403,17 +421,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <!-- With maven.test.skip, test jars are still created, although empty, so that modules that depend on them can be
                  built. -->
@@ -423,7 +441,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -431,38 +449,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-        <!-- As a dependency of this plugin, Error Prone is loaded once. As a javac plugin it would be loaded for each source
-             directory. -->
-        <dependencies>
-          <dependency>
-            <groupId>org.codehaus.plexus</groupId>
-            <artifactId>plexus-compiler-javac-errorprone</artifactId>
-            <version>2.15.0</version>
-          </dependency>
-          <dependency>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_core</artifactId>
-            <version>${errorprone.version}</version>
-          </dependency>
-        </dependencies>
+        <version>3.16.0</version>
         <configuration>
-          <compilerId>javac-with-errorprone</compilerId>
-          <release>17</release>
-          <encoding>UTF-8</encoding>
           <compilerArgs>
             <!-- Avoid invokedynamic string concatenation, whose first use would add linking time to an owner change. -->
             <arg>-XDstringConcat=inline</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>${belay.lint}</arg>
-            <arg>-Werror</arg>
-            <arg>-XepDisableWarningsInGeneratedCode</arg>
-            <arg>-XepExcludedPaths:.*/generated-sources/.*</arg>
-            <arg>-Xep:DefaultLocale:ERROR</arg>
-            <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
-            <arg>-Xep:DefaultCharset:ERROR</arg>
-            <arg>${errorprone.options}</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -472,22 +463,6 @@
         <artifactId>maven-clean-plugin</artifactId>
         <version>3.5.0</version>
         <executions>
-          <execution>
-            <!-- Maven keeps deleted resources in target, and a stale service file would name classes that do not exist. -->
-            <id>forget-services</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}/META-INF/services</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
           <execution>
             <id>disassemble</id>
             <phase>prepare-package</phase>
@@ -511,15 +486,29 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.5.6</version>
         <configuration>
           <forkCount>${belay.test.processes}</forkCount>
-          <!-- A deterministic order. The slowest test classes do not come last in it, where they would leave the other forks
-               idle. -->
-          <runOrder>reversealphabetical</runOrder>
+          <runOrder>alphabetical</runOrder>
           <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
                setting. -->
-          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m</argLine>
+          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
+          <properties>
+            <!-- On a separate thread, even a test that ignores interrupts times out. Only classes that ask for it run in
+                 parallel. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.default=${belay.test.timeout}
+              junit.jupiter.execution.timeout.thread.mode.default=separate_thread
+              junit.jupiter.execution.timeout.threaddump.enabled=true
+              junit.jupiter.execution.timeout.mode=disabled_on_debug
+              junit.jupiter.execution.parallel.enabled=true
+              junit.jupiter.execution.parallel.config.strategy=fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism=3
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size=3
+              junit.jupiter.extensions.autodetection.enabled=true
+              junit.platform.discovery.issue.severity.critical=warning
+            </configurationParameters>
+          </properties>
           <environmentVariables>
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
@@ -535,7 +524,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.6.3</version>
         <executions>
           <execution>
             <id>refuse</id>
@@ -569,26 +558,52 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <dependencies>
-          <dependency>
-            <groupId>com.puppycrawl.tools</groupId>
-            <artifactId>checkstyle</artifactId>
-            <version>12.3.1</version>
-          </dependency>
-        </dependencies>
-        <configuration>
-          <!-- The engine module runs Checkstyle for all modules. -->
-          <skip>true</skip>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Checks the sources that Maven compiles with -Xlint and Error Prone. scripts/checkstyle adds Checkstyle. scripts/test
+           activates this profile, and first deletes the classes of the sources that it wants checked. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <!-- As a dependency of this plugin, Error Prone is loaded once. As a javac plugin it would be loaded for each source
+                 directory. -->
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                <version>2.15.0</version>
+              </dependency>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <compilerId>javac-with-errorprone</compilerId>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${belay.lint}</arg>
+                <arg>-Werror</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/generated-sources/.*|${lint.excluded}</arg>
+                <arg>-Xep:DefaultLocale:ERROR</arg>
+                <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
+                <arg>-Xep:DefaultCharset:ERROR</arg>
+                <arg>${errorprone.options}</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Adds source and Javadoc jars to the libraries that 'scripts/belay client' installs. -->
       <id>client</id>
@@ -597,7 +612,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.4.0</version>
             <executions>
               <execution>
                 <goals>

@@ -28,34 +28,4 @@
     <module>redis</module>
     <module>cli</module>
   </modules>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Checks the sources of all modules once. It runs here and not in the root POM, for which every module would
-                 have to wait. With this execution id, mvn checkstyle:check uses the same configuration. -->
-            <id>default-cli</id>
-            <phase>verify</phase>
-            <inherited>false</inherited>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <skip>false</skip>
-              <configLocation>${project.basedir}/../scripts/checkstyle.xml</configLocation>
-              <sourceDirectories>
-                <sourceDirectory>${project.basedir}/..</sourceDirectory>
-              </sourceDirectories>
-              <includes>**/src/*/java/**/*.java</includes>
-              <excludes>**/target/**</excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -50,9 +50,45 @@
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <!-- Regenerating the codecs recompiles every module, so do it only if a schema is newer than the last file that the
+                 generator writes. -->
+            <phase>initialize</phase>
+            <goals>
+              <goal>uptodate-property</goal>
+            </goals>
+            <configuration>
+              <name>belay.codecs.current</name>
+              <else>false</else>
+              <fileSet>
+                <directory>${project.basedir}/src/main/resources/belay</directory>
+                <outputDirectory>${project.build.directory}/generated-sources/sbe</outputDirectory>
+                <mapper>
+                  <type>merge</type>
+                  <to>belay-runner.sbeir</to>
+                </mapper>
+              </fileSet>
+            </configuration>
+          </execution>
+          <execution>
+            <id>codecs</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${project.build.directory}/generated-sources/sbe</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <!-- Regenerates its sources in every build, so Maven recompiles all modules. This is intended: Error Prone then also
-             checks code that an IDE or an interrupted build has compiled without it. -->
         <dependencies>
           <!-- The generator is a build tool, and is never on a class path of the product. -->
           <dependency>
@@ -69,6 +105,7 @@
               <goal>java</goal>
             </goals>
             <configuration>
+              <skip>${belay.codecs.current}</skip>
               <includeProjectDependencies>false</includeProjectDependencies>
               <includePluginDependencies>true</includePluginDependencies>
               <mainClass>uk.co.real_logic.sbe.SbeTool</mainClass>
@@ -109,7 +146,6 @@
                 <argument>${project.basedir}/src/main/resources/belay/belay-lease.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-runner.xml</argument>
               </arguments>
-              <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
             </configuration>
           </execution>
         </executions>

@@ -2,6 +2,11 @@
 # executed, and needs ROOT to be set. Messages go to stderr, because stdout belongs to the command.
 
 . "$ROOT/scripts/launch.sh"
+. "$ROOT/scripts/modules.sh"
+
+MAVEN_VERSION=3.9.16
+MAVEN_SHA256=5af3b743dd8b876b5c45da33b676251e5f1687712644abb4ee519ca56e1d89ce
+DOWNLOADED_MAVEN=${MAVEN_USER_HOME:-${HOME:-$ROOT/target}/.m2}/wrapper/belay/apache-maven-$MAVEN_VERSION
 
 # A JRE is enough to run Belay, but building needs javac.
 find_jdk()
@@ -15,31 +20,44 @@ require_java()
     find_java || fail "Java $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
 }
 
+# Sets JAVA and MAVEN. Maven is downloaded only if the system cannot provide a recent version.
 require_jdk_and_maven()
 {
-    if find_jdk && command -v mvn >/dev/null
+    if ! find_jdk
     then
-        return
+        install_packages
+        find_jdk || fail "JDK $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
+    elif ! command -v mvn >/dev/null && [ ! -x "$DOWNLOADED_MAVEN/bin/mvn" ] && can_install
+    then
+        (install_packages) || :
     fi
 
-    install_packages
-    find_jdk || fail "JDK $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
-    command -v mvn >/dev/null || fail "mvn was not found on PATH after its installation"
+    MAVEN=mvn
+    if ! command -v mvn >/dev/null || run_maven --version | grep -qE 'Apache Maven (2|3\.[0-7])\.'
+    then
+        MAVEN=$DOWNLOADED_MAVEN/bin/mvn
+        # MAVEN_OPTS may name a trust store or a proxy. It is unquoted on purpose, so that it is split into words.
+        # shellcheck disable=SC2086
+        [ -x "$MAVEN" ] ||
+            "$JAVA" ${MAVEN_OPTS:-} "$ROOT/scripts/MavenDownload.java" "$MAVEN_VERSION" "$MAVEN_SHA256" "$DOWNLOADED_MAVEN" ||
+            fail "Maven 3.8 or later is required: install it, or set MVNW_REPOURL to the URL of a Maven repository"
+    fi
+}
+
+# Succeeds if this user can run apt, and sets AS_ROOT to the command prefix for that.
+can_install()
+{
+    AS_ROOT=
+    command -v apt-get >/dev/null && { [ "$(id -u)" -eq 0 ] || { AS_ROOT=sudo && command -v sudo >/dev/null; }; }
 }
 
 # Installs the missing packages with apt. Newer releases of Debian and Ubuntu have replaced JDK 17 with a later one, which also
 # works.
 install_packages()
 {
-    command -v apt-get >/dev/null || fail "JDK $JAVA_RELEASE_MIN or later and Maven are required: install them and try again"
-
-    AS_ROOT=
-    if [ "$(id -u)" -ne 0 ]
-    then
-        AS_ROOT=sudo
-        command -v sudo >/dev/null ||
-            fail "a JDK and Maven are required. Run as root: apt-get update && apt-get install -y openjdk-17-jdk-headless maven"
-    fi
+    command -v apt-get >/dev/null || fail "JDK $JAVA_RELEASE_MIN or later is required: install it and try again"
+    can_install ||
+        fail "a JDK is required. Run as root: apt-get update && apt-get install -y openjdk-17-jdk-headless maven"
 
     say "installing the missing build tools (JDK, Maven) with apt"
     run_apt update || fail "apt-get update failed: see above"
@@ -63,8 +81,7 @@ install_test_tools()
     /usr/bin/python3 -c 'import redis' 2>/dev/null || PACKAGES="${PACKAGES:+$PACKAGES }python3-redis"
     [ -n "$PACKAGES" ] || return 0
 
-    AS_ROOT=
-    if command -v apt-get >/dev/null && { [ "$(id -u)" -eq 0 ] || { AS_ROOT=sudo && command -v sudo >/dev/null; }; }
+    if can_install
     then
         say "installing the missing test tools ($PACKAGES) with apt"
         # PACKAGES is unquoted on purpose, so that it is split into words.
@@ -95,12 +112,14 @@ first_available()
 
 # Runs Maven with the selected Java, without prompts, colours or progress bars. The C2 compiler is disabled because a build is too
 # short to repay its cost, which halves the CPU time of javac. The initial heap is enlarged because a small one spends a tenth of
-# that time on garbage collection.
+# that time on garbage collection. Huge pages save page faults, but the JVM warns where the kernel has none.
 run_maven()
 {
+    HUGE_PAGES=
+    ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || HUGE_PAGES=-XX:+UseTransparentHugePages
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
-        -XX:ReservedCodeCacheSize=128m ${MAVEN_OPTS:-}" \
-        JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") mvn -B -ntp -Dstyle.color=never "$@" </dev/null)
+        -XX:ReservedCodeCacheSize=128m $HUGE_PAGES ${MAVEN_OPTS:-}" \
+        JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") "$MAVEN" -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
 # Runs Maven, and prints only a progress line per module and any errors.
@@ -129,14 +148,12 @@ show_progress()
     done
 }
 
-# Builds the module "$1" and its dependencies.
+# Builds the module "$1" and its dependencies, without the checks that scripts/test runs.
 build_module()
 {
-    case $1 in
-        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # These depend on the test jars of other modules.
-        *) TESTS=-Dmaven.test.skip=true ;;
-    esac
-    run_build "$TESTS" package -pl "$1" -am
+    TESTS=-Dmaven.test.skip=true
+    ! needs_test_jars "$1" || TESTS=-DskipTests
+    run_build -T 2 -Denforcer.skip "$TESTS" package -pl "$1" -am
 }
 
 # The modification time of this file is the start time of the last successful build.
@@ -158,12 +175,13 @@ is_built()
     [ -f "$ROOT/$STAMP" ] && [ -f "$ROOT/bench/target/belay/belay.jar" ] && ! has_newer_source "$STAMP"
 }
 
-# Runs the command "$@" under a lock, because concurrent Maven builds in one tree corrupt each other's output.
+# Runs the build command "$@" under a lock, because concurrent Maven builds in one tree corrupt each other's output.
 build_exclusively()
 {
     mkdir -p "$ROOT/target"
     (
         flock 9
+        delete_stale_classes
         "$@" 9>&-
     ) 9>"$ROOT/target/build.lock"
 }
@@ -175,7 +193,7 @@ build_if_stale()
         return
     fi
 
-    say "building Belay; this takes a few minutes, and happens only on first use or after the sources change"
+    say "building Belay; this takes up to a minute, and happens only on first use or after the sources change"
     begin_build
     build_module bench
     end_build
@@ -214,7 +232,7 @@ build_module_if_stale()
         return
     fi
 
-    say "building $1; this takes a few minutes, and happens only on first use or after the sources change"
+    say "building $1; this takes about a minute, and happens only on first use or after the sources change"
     touch "$ROOT/target/module.begun"
     build_module "$1"
     mv "$ROOT/target/module.begun" "$ROOT/$1/target/.built"

@@ -131,7 +131,6 @@
         <configuration>
           <outputDirectory>${project.build.directory}/belay</outputDirectory>
           <finalName>belay</finalName>
-          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>io.belay.cli.Belay</mainClass>

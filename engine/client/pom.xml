@@ -51,7 +51,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <!-- Otherwise the jar is not rebuilt when only its manifest changes. -->
-          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <!-- Written by hand, because an installation has aeron-all, and javac warns about missing entries. -->

@@ -46,7 +46,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <Class-Path>belay-client-${project.version}.jar belay-fanout-${project.version}.jar</Class-Path>

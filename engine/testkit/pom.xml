@@ -79,7 +79,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <Class-Path>belay-runner-${project.version}.jar belay-node-${project.version}.jar</Class-Path>

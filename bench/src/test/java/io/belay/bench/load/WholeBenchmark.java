@@ -5,12 +5,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 
-/** A test that runs a long benchmark or another system from start to end. Together they take a fifth of the suite's time. */
+/** A test that runs a long benchmark or another system from start to end. Only --benchmarks and --soak run it. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfSystemProperty(named = "test.benchmarks", matches = "true", disabledReason = "scripts/test --all runs it")
+@Tag("benchmark")
 public @interface WholeBenchmark
 {
 }

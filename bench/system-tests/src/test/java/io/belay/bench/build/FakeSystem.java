@@ -17,16 +17,23 @@ import java.util.TreeMap;
  */
 final class FakeSystem
 {
+    /** A script for {@code mvn} that creates what the scripts expect of a successful build. */
+    static final String BUILD = """
+        mkdir -p bench/target/belay
+        echo built >bench/target/belay/belay.jar
+        echo 'built by Maven'
+        mkdir -p bench/jmh/target bench/peers/target bench/crash/target bench/simulator/target""";
+
     private static final List<String> SMALL_TOOLS = List.of(
         "sh", "sed", "awk", "find", "grep", "sort", "paste", "cat", "rm", "mv", "cp", "mkdir", "touch", "dirname", "readlink",
         "flock", "env", "sleep", "date");
 
-    private final Path folder;
+    private final Path root;
     private final Map<String, String> environment = new TreeMap<>();
 
-    FakeSystem(final Path folder) throws IOException
+    FakeSystem(final Path root) throws IOException
     {
-        this.folder = folder;
+        this.root = root;
         Files.createDirectories(bin());
         for (final String tool : SMALL_TOOLS)
         {
@@ -34,7 +41,8 @@ final class FakeSystem
         }
 
         for (final String file : List.of(
-            "scripts/launch.sh", "scripts/setup.sh", "scripts/belay", "scripts/belay-sim", "scripts/test"))
+            "scripts/launch.sh", "scripts/setup.sh", "scripts/belay", "scripts/belay-sim", "scripts/test", "scripts/mvnw",
+            "scripts/modules.sh", "scripts/test-summary.awk", ".ci/run", ".ci/allowed-skips.txt"))
         {
             final Path copy = project().resolve(file);
             Files.createDirectories(copy.getParent());
@@ -51,12 +59,12 @@ final class FakeSystem
 
         environment.put("PATH", bin().toString());
         environment.put("LOG", log().toString());
-        environment.put("JVM_FOLDER", folder.resolve("jvm").toString());
+        environment.put("JVM_FOLDER", root.resolve("jvm").toString());
     }
 
     Path project()
     {
-        return folder.resolve("project");
+        return root.resolve("project");
     }
 
     FakeSystem with(final String variable, final String value)
@@ -66,16 +74,33 @@ final class FakeSystem
         return this;
     }
 
-    /** Put a program on the path. It writes its name and arguments to the log and then does what the script says. */
+    /** Installs a program that logs its name and arguments, and then runs the script. With --version, it prints $VERSION. */
     FakeSystem program(final String name, final String script)
     {
-        return executable(bin().resolve(name), "echo \"" + name + " $*\" >>\"$LOG\"\n" + script);
+        return executable(bin().resolve(name),
+            "case $* in *--version) echo \"$VERSION\"; exit ;; esac\necho \"" + name + " $*\" >>\"$LOG\"\n" + script);
     }
 
-    /** Put a Java of some release somewhere, which writes its arguments to the log. */
+    /** Writes a file of the project. */
+    Path file(final String name, final String text)
+    {
+        write(project().resolve(name), text);
+
+        return project().resolve(name);
+    }
+
+    /** Adds a module to the project, with one dependency and a test class that is named after the artifact. */
+    void module(final String module, final String artifact, final String dependency)
+    {
+        file(module + "/pom.xml",
+            "  <artifactId>" + artifact + "</artifactId>\n      <artifactId>" + dependency + "</artifactId>\n");
+        file(module + "/src/test/java/x/" + artifact + "Test.java", "");
+    }
+
+    /** Installs a JDK of the given version, whose java only logs its arguments. */
     Path javaHome(final String name, final String version)
     {
-        final Path home = folder.resolve(name);
+        final Path home = root.resolve(name);
         executable(home.resolve("bin/java"), "echo \"" + name + " $*\" >>\"$LOG\"");
         executable(home.resolve("bin/javac"), "");
         write(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
@@ -92,10 +117,10 @@ final class FakeSystem
         return builder.start();
     }
 
-    /** Run to the end, and give exit code, standard output and standard error. */
+    /** Runs a command, and waits for it to exit. */
     Outcome run(final String... command) throws IOException, InterruptedException
     {
-        final Process process = start(folder, command);
+        final Process process = start(root, command);
         process.getOutputStream().close();
         final String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         final String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -103,10 +128,17 @@ final class FakeSystem
         return new Outcome(process.waitFor(), out, err);
     }
 
-    /** What the programs were called with, in the order of the calls. */
+    /** Returns the logged command lines, oldest first. */
     List<String> calls() throws IOException
     {
         return Files.exists(log()) ? new ArrayList<>(Files.readAllLines(log())) : List.of();
+    }
+
+    String lastCall() throws IOException
+    {
+        final List<String> calls = calls();
+
+        return calls.get(calls.size() - 1);
     }
 
     record Outcome(int exitCode, String out, String err)
@@ -115,12 +147,12 @@ final class FakeSystem
 
     private Path bin()
     {
-        return folder.resolve("bin");
+        return root.resolve("bin");
     }
 
     private Path log()
     {
-        return folder.resolve("calls.log");
+        return root.resolve("calls.log");
     }
 
     private static Path found(final String tool)

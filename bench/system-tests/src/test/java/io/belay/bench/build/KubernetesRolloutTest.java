@@ -27,8 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Updates and drains the shipped manifests, unchanged, on three machines. Each must finish, and none may stop the last current
  * replica or a majority of the coordinators. After a failure the temporary directory keeps the logs of all processes.
  */
-@EnabledIfSystemProperty(named = "test.kubernetes", matches = "true", disabledReason = "scripts/test --soak runs it")
+@Tag("soak")
 class KubernetesRolloutTest
 {
     private static final List<String> NODES = List.of("node-0", "node-1");

@@ -1,5 +1,6 @@
 package io.belay.bench.build;
 
+import static io.belay.bench.build.FakeSystem.BUILD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -19,26 +20,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the scripts on a system made up for the purpose, where Java, Maven and apt are what the test says. */
+/** Tests the launcher and its build on a {@link FakeSystem}, in which Java, Maven and apt are shell scripts. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ScriptsTest
 {
-    private static final String BUILD = """
-        mkdir -p bench/target/belay
-        echo built >bench/target/belay/belay.jar
-        echo 'built by Maven'
-        mkdir -p bench/jmh/target bench/peers/target bench/crash/target bench/simulator/target""";
+    private static final String COMPILER_STATUS = "target/maven-status/maven-compiler-plugin/";
+    private static final String MAIN_COMPILED = COMPILER_STATUS + "compile/default-compile/createdFiles.lst";
+    private static final String TESTS_COMPILED = COMPILER_STATUS + "testCompile/default-testCompile/createdFiles.lst";
 
     @TempDir
-    private Path folder;
+    private Path root;
     private FakeSystem system;
     private String belay;
 
     @BeforeEach
-    void furnish() throws IOException
+    void createSystem() throws IOException
     {
-        system = new FakeSystem(folder);
+        system = new FakeSystem(root);
         belay = system.project().resolve("scripts/belay").toString();
     }
 
@@ -61,7 +62,7 @@ class ScriptsTest
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
         assertEquals(6, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("JDK 17 or later and Maven are required"), outcome.err());
+        assertTrue(outcome.err().contains("JDK 17 or later is required"), outcome.err());
     }
 
     @Test
@@ -91,7 +92,7 @@ class ScriptsTest
         assertTrue(system.calls().toString().contains(" install -y --no-install-recommends redis-tools"),
             system.calls()::toString);
         assertTrue(outcome.err().contains("could not be installed: redis-tools"), outcome.err());
-        assertTrue(lastCall().endsWith(" verify"), lastCall());
+        assertTrue(system.lastCall().endsWith(" verify"), system.lastCall());
     }
 
     @Test
@@ -156,8 +157,9 @@ class ScriptsTest
         assertTrue(outcome.out().contains("<artifactId>belay-testkit</artifactId>"), outcome.out());
 
         assertEquals(1, system.calls().size(), system.calls()::toString);
-        assertTrue(lastCall().endsWith(
-            " -Dmaven.test.skip=true -Pclient install -pl engine/kv/client,engine/files,engine/testkit -am -o"), lastCall());
+        assertTrue(system.lastCall().endsWith(
+            " -Dmaven.test.skip=true -Pclient install -pl engine/kv/client,engine/files,engine/testkit -am -o"),
+            system.lastCall());
     }
 
     @Test
@@ -206,11 +208,11 @@ class ScriptsTest
     {
         final Path recent = system.javaHome("recent", "17.0.15");
         system.with("JAVA_HOME", system.javaHome("old", "11.0.20").toString())
-            .with("PATH", folder.resolve("bin") + ":" + recent.resolve("bin"))
+            .with("PATH", root.resolve("bin") + ":" + recent.resolve("bin"))
             .program("mvn", BUILD);
 
         assertEquals(0, system.run(belay, "x").exitCode());
-        assertTrue(lastCall().startsWith("recent "), lastCall());
+        assertTrue(system.lastCall().startsWith("recent "), system.lastCall());
     }
 
     @Test
@@ -218,10 +220,10 @@ class ScriptsTest
     {
         system.javaHome("jvm/java-11", "11.0.20");
         system.javaHome("jvm/java-17", "17.0.15");
-        system.with("PATH", folder.resolve("bin") + ":" + folder.resolve("jvm/java-11/bin")).program("mvn", BUILD);
+        system.with("PATH", root.resolve("bin") + ":" + root.resolve("jvm/java-11/bin")).program("mvn", BUILD);
 
         assertEquals(0, system.run(belay, "x").exitCode());
-        assertTrue(lastCall().startsWith("jvm/java-17 "), lastCall());
+        assertTrue(system.lastCall().startsWith("jvm/java-17 "), system.lastCall());
     }
 
     /** It is enough to run, as with the package. */
@@ -229,10 +231,10 @@ class ScriptsTest
     void shouldTakeTheJavaOfAVersionManager() throws IOException, InterruptedException
     {
         system.program("manager", "echo '    java.specification.version = 21' >&2");
-        final Path shims = Files.createDirectory(folder.resolve("shims"));
-        final Path java = Files.createSymbolicLink(shims.resolve("java"), folder.resolve("bin/manager"));
+        final Path shims = Files.createDirectory(root.resolve("shims"));
+        final Path java = Files.createSymbolicLink(shims.resolve("java"), root.resolve("bin/manager"));
 
-        final FakeSystem.Outcome outcome = system.with("PATH", shims + ":" + folder.resolve("bin"))
+        final FakeSystem.Outcome outcome = system.with("PATH", shims + ":" + root.resolve("bin"))
             .run("/bin/sh", "-c", ". " + system.project().resolve("scripts/launch.sh") + "; find_java; echo \"$JAVA\"");
 
         assertEquals(java + "\n", outcome.out(), outcome.err());
@@ -278,7 +280,7 @@ class ScriptsTest
         assertEquals(2, builds());
         assertTrue(system.calls().stream().anyMatch((call) -> call.endsWith(" package -pl bench/jmh -am")),
             system.calls()::toString);
-        assertTrue(lastCall().endsWith("belay.jar bench parts --list"), lastCall());
+        assertTrue(system.lastCall().endsWith("belay.jar bench parts --list"), system.lastCall());
 
         system.run(belay, "bench", "parts");
         assertEquals(2, builds());
@@ -294,13 +296,13 @@ class ScriptsTest
     {
         // The first build lasts until the second launcher had every chance to begin its own.
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
-            .program("mvn", "read -r line <\"$ROOM/gate\"\n" + BUILD)
-            .with("ROOM", folder.toString());
-        assertEquals(0, new ProcessBuilder("mkfifo", folder.resolve("gate").toString()).start().waitFor());
+            .program("mvn", "read -r line <\"$GATE_DIR/gate\"\n" + BUILD)
+            .with("GATE_DIR", root.toString());
+        assertEquals(0, new ProcessBuilder("mkfifo", root.resolve("gate").toString()).start().waitFor());
 
-        final Process first = system.start(folder, belay, "first");
-        final Process second = system.start(folder, belay, "second");
-        Files.writeString(folder.resolve("gate"), "go\n");
+        final Process first = system.start(root, belay, "first");
+        final Process second = system.start(root, belay, "second");
+        Files.writeString(root.resolve("gate"), "go\n");
 
         assertEquals(0, first.waitFor());
         assertEquals(0, second.waitFor());
@@ -310,15 +312,15 @@ class ScriptsTest
     @Test
     void shouldHandOverArgumentsAndFlagsUntouchedThroughASymlink() throws IOException, InterruptedException
     {
-        final Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of(belay));
+        final Path link = Files.createSymbolicLink(root.resolve("link"), Path.of(belay));
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
             .with("JVM_OPTS", "-Xmx2g -Da=b").with("JAVA_OPTS", "-Dc=d").program("mvn", BUILD);
 
         assertEquals(0, system.run(link.toString(), "append", "--", "a  b", "*").exitCode());
 
         final Path jar = system.project().toRealPath().resolve("bench/target/belay/belay.jar");
-        assertTrue(lastCall().endsWith(" -Xmx2g -Da=b -Dc=d -jar " + jar + " append -- a  b *"), lastCall());
-        assertFalse(lastCall().contains("unsafe-memory-access"), lastCall());
+        assertTrue(system.lastCall().endsWith(" -Xmx2g -Da=b -Dc=d -jar " + jar + " append -- a  b *"), system.lastCall());
+        assertFalse(system.lastCall().contains("unsafe-memory-access"), system.lastCall());
     }
 
     @Test
@@ -328,7 +330,7 @@ class ScriptsTest
 
         system.run(belay, "x");
 
-        assertTrue(lastCall().startsWith("jdk --sun-misc-unsafe-memory-access=allow "), lastCall());
+        assertTrue(system.lastCall().startsWith("jdk --sun-misc-unsafe-memory-access=allow "), system.lastCall());
     }
 
     /** Installed commands start by the same function. */
@@ -338,9 +340,9 @@ class ScriptsTest
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
         system.run(belay, "coordinator", "node");
-        assertTrue(lastCall().contains(" -XX:TieredStopAtLevel=1 "), lastCall());
+        assertTrue(system.lastCall().contains(" -XX:TieredStopAtLevel=1 "), system.lastCall());
         system.run(belay, "node", "coordinator");
-        assertFalse(lastCall().contains("TieredStopAtLevel"), lastCall());
+        assertFalse(system.lastCall().contains("TieredStopAtLevel"), system.lastCall());
     }
 
     @Test
@@ -348,7 +350,7 @@ class ScriptsTest
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
         system.program("nice", "shift 2; exec \"$@\"").run(belay, "bench");
-        final List<String> ofAll = List.of(lastCall().split(" ", -1));
+        final List<String> ofAll = List.of(system.lastCall().split(" ", -1));
 
         system.run(belay, "metrics");
         assertEquals(RunProcesses.MONITORING_FLAGS, lastFlagsBeyond(ofAll));
@@ -362,7 +364,8 @@ class ScriptsTest
 
     private List<String> lastFlagsBeyond(final List<String> usual) throws IOException
     {
-        return Stream.of(lastCall().split(" ", -1)).filter((word) -> word.startsWith("-") && !usual.contains(word)).toList();
+        return Stream.of(system.lastCall().split(" ", -1))
+            .filter((word) -> word.startsWith("-") && !usual.contains(word)).toList();
     }
 
     @Test
@@ -370,131 +373,65 @@ class ScriptsTest
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
         system.program("nice", "step=$2; shift 2; exec \"$@\" \"nice=$step\"").run(belay, "files", "add");
-        assertFalse(lastCall().contains("nice="), lastCall());
+        assertFalse(system.lastCall().contains("nice="), system.lastCall());
 
         system.run(belay, "files", "run");
-        assertTrue(lastCall().endsWith("nice=10"), lastCall());
+        assertTrue(system.lastCall().endsWith("nice=10"), system.lastCall());
     }
 
     @Test
-    void shouldCountWhatRanAndAnswerMavensExitCode() throws IOException, InterruptedException
+    void shouldBuildWithoutLinters() throws IOException, InterruptedException
     {
-        final Path reports = system.project().resolve("a/target/surefire-reports");
-        Files.createDirectories(reports);
-        Files.writeString(reports.resolve("TEST-Stale.xml"), "<testsuite tests=\"100\" errors=\"0\" failures=\"0\">");
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn",
-            "mkdir -p a/target/surefire-reports engine/b/target/surefire-reports\n" +
-            "echo '<testsuite name=\"A\" tests=\"5\" errors=\"1\"\n skipped=\"1\" failures=\"1\">' " +
-            ">a/target/surefire-reports/TEST-A.xml\n" +
-            "echo '<testsuite tests=\"3\" errors=\"0\" skipped=\"0\" failures=\"0\"/>' " +
-            ">engine/b/target/surefire-reports/TEST-B.xml\n" +
-            "exit 7");
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(belay, "demo");
 
-        final FakeSystem.Outcome outcome = system.run(system.project().resolve("scripts/test").toString(), "-o");
-
-        assertEquals(7, outcome.exitCode(), outcome.err());
-        final List<String> lines = outcome.out().lines().toList();
-        assertEquals("5 passed, 2 failed, 1 skipped", lines.get(lines.size() - 1));
-        assertTrue(lastCall().endsWith(" -DexcludedGroups=slow verify -o"), lastCall());
-        assertTrue(outcome.err().contains("the summary omits the tests of"), outcome.err());
+        assertEquals(1, builds());
+        assertFalse(system.calls().get(0).contains("lint"), system.calls()::toString);
     }
 
     @Test
-    void shouldRunLaterModulesAfterAFailedTestAndStillFail() throws IOException, InterruptedException
+    void shouldDownloadMavenOnlyIfItIsMissingOrTooOld() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", """
-            mkdir -p a/target/surefire-reports
-            echo '<testsuite tests="2" errors="0" skipped="0" failures="1"/>' >a/target/surefire-reports/TEST-A.xml""");
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).run(belay, "demo");
+        assertTrue(system.lastCall().contains("MavenDownload.java"), system.lastCall());
 
-        final FakeSystem.Outcome outcome = system.run(system.project().resolve("scripts/test").toString(), "-Dtest=A");
+        system.program("mvn", BUILD).with("VERSION", "Apache Maven 3.6.3").run(belay, "demo");
+        assertEquals(List.of(system.lastCall(), system.lastCall()), system.calls());
 
-        assertEquals(1, outcome.exitCode(), outcome.err());
-        assertTrue(lastCall().contains(" -Dmaven.test.failure.ignore=true "), lastCall());
-        assertFalse(lastCall().contains("excludedGroups"), lastCall());
+        assertEquals(0, system.with("VERSION", "Apache Maven 3.10.0").run(belay, "demo").exitCode());
+        assertEquals(1, builds());
     }
 
-    @Test
-    void shouldTestOnlyTheChangedModulesAndTheirDependents() throws IOException, InterruptedException
+    /** The module engine/b depends on a, and c depends on neither. */
+    @ParameterizedTest
+    @CsvSource({
+        "README.md, ''",
+        "a/" + MAIN_COMPILED + ", a/test-classes engine/b/classes engine/b/test-classes",
+        "a/" + TESTS_COMPILED + ", engine/b/test-classes",
+        "engine/b/" + MAIN_COMPILED + ", engine/b/test-classes",
+        "c/src/main/resources/new, c/classes",
+        "c/pom.xml, c/classes c/test-classes"})
+    void shouldDeleteOnlyTheClassesThatMavenWouldLeaveStale(final String newer, final String expected)
+        throws IOException, InterruptedException
     {
-        for (final String test : List.of(
-            "a/src/test/java/x/ATest.java", "engine/b/src/test/java/BTest.java", "bench/src/test/java/CTest.java",
-            "c/src/test/java/DTest.java", "d/src/test/java/ETest.java"))
+        system.module("a", "A", "none");
+        system.module("engine/b", "B", "A");
+        system.module("c", "C", "none");
+        final FileTime compiled = FileTime.from(Instant.now().plusSeconds(100));
+        final List<Path> outputs = new ArrayList<>();
+        for (final String module : List.of("a/", "engine/b/", "c/"))
         {
-            Files.createDirectories(system.project().resolve(test).getParent());
-            Files.writeString(system.project().resolve(test), "");
+            outputs.add(system.file(module + "target/classes/X.class", "").getParent());
+            outputs.add(system.file(module + "target/test-classes/X.class", "").getParent());
+            Files.setLastModifiedTime(system.file(module + MAIN_COMPILED, ""), compiled);
+            Files.setLastModifiedTime(system.file(module + TESTS_COMPILED, ""), compiled);
         }
 
-        writePom("bench", "bench", "a");
-        writePom("engine/b", "b", "a");
-        writePom("c", "c", "b");
-        writePom("d", "d", "c");
+        system.file(newer, "");
+        touch(newer, 200);
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(belay, "demo");
 
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "").program("git", """
-            case $1 in
-                merge-base) echo f00d ;;
-                diff) echo "$CHANGED" ;;
-                ls-files) echo README.md ;;
-            esac""");
-        final String test = system.project().resolve("scripts/test").toString();
-
-        final FakeSystem.Outcome outcome = system.with("CHANGED", "engine/b/src/main/x/Gone.java").run(test, "--changed", "-o");
-        assertEquals(0, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("testing these modules: bench c d engine/b"), outcome.err());
-        assertTrue(lastCall().contains(" verify -pl engine,bench,c,d,engine/b -am -Dsurefire.excludesFile="), lastCall());
-        assertTrue(lastCall().endsWith(" -o"), lastCall());
-        assertEquals("x/ATest.java\n", Files.readString(system.project().resolve("target/tests-left-out")));
-
-        system.with("CHANGED", "pom.xml").run(test, "--changed");
-        assertTrue(lastCall().contains(" -pl engine,a,bench,c,d,engine/b -am "), lastCall());
-        assertEquals("", Files.readString(system.project().resolve("target/tests-left-out")));
-    }
-
-    private void writePom(final String module, final String artifact, final String dependency) throws IOException
-    {
-        Files.writeString(system.project().resolve(module).resolve("pom.xml"),
-            "  <artifactId>" + artifact + "</artifactId>\n      <artifactId>" + dependency + "</artifactId>\n");
-    }
-
-    @Test
-    void shouldCountNothingWhenNoModuleDiffers() throws IOException, InterruptedException
-    {
-        final Path report = system.project().resolve("a/target/surefire-reports/TEST-A.xml");
-        Files.createDirectories(report.getParent());
-        Files.writeString(report, "<testsuite tests=\"7\" errors=\"1\" failures=\"0\" skipped=\"0\">\n");
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "").program("git", "exit 0");
-
-        final FakeSystem.Outcome outcome = system.run(system.project().resolve("scripts/test").toString(), "--changed");
-
-        assertEquals(0, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.out().endsWith("0 passed, 0 failed, 0 skipped\n"), outcome.out());
-    }
-
-    @Test
-    void shouldRunWholeBenchmarksInCi() throws IOException, InterruptedException
-    {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
-        final Path ci = Files.createDirectories(system.project().resolve(".ci")).resolve("run");
-        Files.copy(Repository.root().resolve(".ci/run"), ci, StandardCopyOption.COPY_ATTRIBUTES,
-            StandardCopyOption.REPLACE_EXISTING);
-
-        assertEquals(0, system.run(ci.toString()).exitCode());
-        assertTrue(lastCall().endsWith("=true -Dtest.benchmarks=true verify"), lastCall());
-    }
-
-    @Test
-    void shouldAskForMoreOfWhatIsRandomWhenItSoaks() throws IOException, InterruptedException
-    {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
-        final String test = system.project().resolve("scripts/test").toString();
-
-        assertEquals(0, system.run(test, "--soak", "-Dbelay.test.rounds=7").exitCode());
-        assertTrue(lastCall().contains(" verify ") && lastCall().contains(" -Dbelay.test.cuts="), lastCall());
-        assertTrue(lastCall().contains(" -Dtest.benchmarks=true "), lastCall());
-        assertTrue(lastCall().endsWith(" -Dbelay.test.rounds=7"), "what Maven is told last counts: " + lastCall());
-
-        final FakeSystem.Outcome help = system.run(test, "--help");
-        assertEquals(0, help.exitCode());
-        assertTrue(help.out().contains("--soak") && !help.out().contains("#") && !help.out().contains("set -eu"), help.out());
+        assertEquals(expected, String.join(" ", outputs.stream().filter(Files::notExists)
+            .map((output) -> system.project().relativize(output).toString().replace("target/", "")).toList()));
     }
 
     @Test
@@ -506,9 +443,9 @@ class ScriptsTest
         assertEquals(0, system.run(belay, "x").exitCode());
         assertEquals(0, system.run(belay, "bench", "compare").exitCode());
         assertEquals(0, system.run(belay, "crash", "--rounds", "1").exitCode());
-        assertTrue(lastCall().endsWith("bench/crash/target/crash/belay-crash.jar crash --rounds 1"), lastCall());
+        assertTrue(system.lastCall().endsWith("bench/crash/target/crash/belay-crash.jar crash --rounds 1"), system.lastCall());
         assertEquals(0, system.run(system.project().resolve("scripts/belay-sim").toString(), "--seed", "4").exitCode());
-        assertTrue(lastCall().endsWith("bench/simulator/target/simulator/belay-sim.jar --seed 4"), lastCall());
+        assertTrue(system.lastCall().endsWith("bench/simulator/target/simulator/belay-sim.jar --seed 4"), system.lastCall());
         assertEquals(1, builds());
     }
 
@@ -538,7 +475,7 @@ class ScriptsTest
 
         assertEquals(0, system.run(belay, "bench", "compare", "--html", "out").exitCode());
         assertEquals(2, builds());
-        assertTrue(lastCall().endsWith("bench compare --html out"), lastCall());
+        assertTrue(system.lastCall().endsWith("bench compare --html out"), system.lastCall());
         assertTrue(system.calls().stream().anyMatch((call) -> call.contains("package -pl bench/peers -am")),
             system.calls()::toString);
         system.run(belay, "bench", "compare");
@@ -576,13 +513,6 @@ class ScriptsTest
     {
         Files.setLastModifiedTime(
             system.project().resolve(source), FileTime.from(Instant.now().plusSeconds(seconds)));
-    }
-
-    private String lastCall() throws IOException
-    {
-        final List<String> calls = system.calls();
-
-        return calls.get(calls.size() - 1);
     }
 
     private long builds() throws IOException

@@ -26,7 +26,7 @@ public final class Jvm
         "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData",
         "-ea:io.belay...");
     private static final String INHERITED_PROPERTIES =
-        "chronicle\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
+        "chronicle\\..*|sbe\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
     private static final long ARCHIVE_TIMEOUT_MS = 180_000;
 
     private Jvm()

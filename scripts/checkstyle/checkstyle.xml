@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- The style rules that mvn verify enforces for the sources of all modules. -->
+<!-- The style rules that scripts/test enforces for the sources of all modules. -->
 <module name="Checker">
   <module name="FileTabCharacter"/>
   <module name="LineLength">
