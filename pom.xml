@@ -449,6 +449,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+        <!-- This version notices a dependency that an earlier build has changed, which incremental builds rely on. -->
         <version>3.16.0</version>
         <configuration>
           <compilerArgs>
@@ -486,7 +487,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.6</version>
+        <!-- Older versions report nothing if an assumption fails in @BeforeAll. -->
+        <version>3.6.1</version>
         <configuration>
           <forkCount>${belay.test.processes}</forkCount>
           <runOrder>alphabetical</runOrder>

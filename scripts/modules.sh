@@ -40,12 +40,6 @@ with_dependents()
         END { for (i = split(modules, given, " "); i > 0; i--) visit(given[i]) }' | sort
 }
 
-# Succeeds if the main sources of the module "$1" use the test jars of other modules.
-needs_test_jars()
-{
-    [ "$1" = bench/jmh ] || [ "$1" = bench/simulator ]
-}
-
 # Prints the files that differ from origin/main, or from the last commit if there is no such branch. Fails outside a git clone.
 changed_files()
 {
@@ -96,27 +90,14 @@ is_older()
     [ -f "$ROOT/$OLDER" ] && [ -n "$(cd "$ROOT" && find "$@" -newer "$OLDER" -print -quit 2>/dev/null)" ]
 }
 
-# Maven recompiles a module if its sources have changed, or if the same build has recompiled one of its dependencies. It does not
-# notice a changed POM, a deleted resource, or a dependency that an earlier build has recompiled. That happens whenever a build
-# fails, or omits the tests or some modules. This function deletes the classes that are stale for those reasons.
+# Maven recompiles a module if its sources or its dependencies have changed. It does not notice new options in a POM, and it keeps
+# deleted resources and the codecs of deleted messages. This function deletes the output that may be stale for those reasons.
 delete_stale_classes()
 {
-    DEPENDENCIES=$(module_dependencies)
     for MODULE in $(modules)
     do
-        INPUTS="pom.xml engine/pom.xml $MODULE/pom.xml"
-        TEST_JARS=
-        for DEPENDENCY in $(echo "$DEPENDENCIES" | sed -n "s|^$MODULE ||p")
-        do
-            INPUTS="$INPUTS $DEPENDENCY/$MAIN_COMPILED"
-            TEST_JARS="$TEST_JARS $DEPENDENCY/$TESTS_COMPILED"
-        done
-
-        ! needs_test_jars "$MODULE" || INPUTS="$INPUTS $TEST_JARS"
-        # shellcheck disable=SC2086
-        ! is_older "$MODULE/$TESTS_COMPILED" $INPUTS $TEST_JARS "$MODULE/$MAIN_COMPILED" "$MODULE/src/test/resources" ||
-            delete_test_classes "$MODULE"
-        # shellcheck disable=SC2086
-        ! is_older "$MODULE/$MAIN_COMPILED" $INPUTS "$MODULE/src/main/resources" || delete_main_classes "$MODULE"
+        set -- pom.xml engine/pom.xml "$MODULE/pom.xml"
+        ! is_older "$MODULE/$MAIN_COMPILED" "$@" "$MODULE/src/main/resources" || delete_main_classes "$MODULE"
+        ! is_older "$MODULE/$TESTS_COMPILED" "$@" "$MODULE/src/test/resources" || delete_test_classes "$MODULE"
     done
 }

@@ -151,8 +151,10 @@ show_progress()
 # Builds the module "$1" and its dependencies, without the checks that scripts/test runs.
 build_module()
 {
-    TESTS=-Dmaven.test.skip=true
-    ! needs_test_jars "$1" || TESTS=-DskipTests
+    case $1 in
+        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # These depend on the test jars of other modules.
+        *) TESTS=-Dmaven.test.skip=true ;;
+    esac
     run_build -T 2 -Denforcer.skip "$TESTS" package -pl "$1" -am
 }
 

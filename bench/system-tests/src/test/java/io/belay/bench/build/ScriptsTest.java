@@ -401,24 +401,21 @@ class ScriptsTest
         assertEquals(1, builds());
     }
 
-    /** The module engine/b depends on a, and c depends on neither. */
     @ParameterizedTest
     @CsvSource({
         "README.md, ''",
-        "a/" + MAIN_COMPILED + ", a/test-classes engine/b/classes engine/b/test-classes",
-        "a/" + TESTS_COMPILED + ", engine/b/test-classes",
-        "engine/b/" + MAIN_COMPILED + ", engine/b/test-classes",
+        "pom.xml, a/classes a/test-classes c/classes c/test-classes",
+        "a/src/test/resources/new, a/test-classes",
         "c/src/main/resources/new, c/classes",
         "c/pom.xml, c/classes c/test-classes"})
     void shouldDeleteOnlyTheClassesThatMavenWouldLeaveStale(final String newer, final String expected)
         throws IOException, InterruptedException
     {
         system.module("a", "A", "none");
-        system.module("engine/b", "B", "A");
         system.module("c", "C", "none");
         final FileTime compiled = FileTime.from(Instant.now().plusSeconds(100));
         final List<Path> outputs = new ArrayList<>();
-        for (final String module : List.of("a/", "engine/b/", "c/"))
+        for (final String module : List.of("a/", "c/"))
         {
             outputs.add(system.file(module + "target/classes/X.class", "").getParent());
             outputs.add(system.file(module + "target/test-classes/X.class", "").getParent());
