@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -209,9 +208,9 @@ class BackupStatusTest
     }
 
     @Test
-    void shouldExchangeReportsWithTheReleasedVersionInBothDirections() throws IOException, URISyntaxException
+    void shouldExchangeReportsWithTheReleasedVersionInBothDirections() throws IOException
     {
-        final String released = ReleasePrograms.classPath(Release.THIRD, directory);
+        final String released = Release.THIRD.classPath();
         cluster.start(BETA);
         closeables.push(Child.belayOn(released, "node", cluster.file(ALPHA).toString()).awaitLine("READY"));
         reporter(BETA).report(Map.of(BTC, CURRENT));

@@ -38,11 +38,11 @@ public final class CommandRecorder
     {
         final Release release = Release.valueOf(args[0]);
         final Path work = Files.createTempDirectory("belay-record");
-        final String classPath = (args.length > 1 ? args[1] + File.pathSeparator : "") + ReleasePrograms.classPath(release, work);
+        final String classPath = (args.length > 1 ? args[1] + File.pathSeparator : "") + release.classPath();
         final List<URL> urls = new ArrayList<>();
-        for (final String place : classPath.split(File.pathSeparator, -1))
+        for (final String entry : classPath.split(File.pathSeparator, -1))
         {
-            urls.add(Path.of(place).toUri().toURL());
+            urls.add(Path.of(entry).toUri().toURL());
         }
 
         final CommandRecorder recorder = new CommandRecorder();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import io.belay.driver.SecretFile;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
+import io.belay.runner.Replica;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 
@@ -30,7 +32,7 @@ final class CommandScenario implements AutoCloseable
     private static final String AT_BETA = " --aeron-dir $driver --node beta";
     private static final String CONFIG = " --config $config";
 
-    /** Is told of each step, and runs it. */
+    /** Runs each step, and records or checks its result. */
     interface Observer
     {
         /**
@@ -46,7 +48,7 @@ final class CommandScenario implements AutoCloseable
     private final Function<String[], CommandRun> belay;
     private final Observer observer;
     private final Cluster cluster;
-    private final Map<String, String> variables;
+    private final Map<String, String> variables = new HashMap<>();
     private final List<Child> children = new ArrayList<>();
     private String situation;
 
@@ -68,29 +70,30 @@ final class CommandScenario implements AutoCloseable
         this.observer = observer;
         cluster = Cluster.withDriver(directory).with("belay.markets", "BTC-USD,ETH-USD,files,limits")
             .with("belay.market.ETH-USD.owner", BETA).with("belay.market.ETH-USD.standby", ALPHA);
-        if (has(Release.SECOND))
+        if (release.isAtLeast(Release.SECOND))
         {
             cluster.withCoordinators(1).with("belay.market.ETH-USD.standby.lost", "ARBITER")
                 .with("belay.market.ETH-USD.failover.after", "1h").with("belay.market.ETH-USD.degrade.after", "1h");
         }
 
-        if (has(Release.THIRD))
+        if (release.isAtLeast(Release.THIRD))
         {
             cluster.with("belay.kv.limits.markets", "limits").with("belay.kv.limits.size", "64m")
                 .with("belay.files.market", "files").with("belay.node.alpha.files", "127.0.0.1:" + UdpPorts.free());
+        }
+
+        if (release.isAtLeast(Release.FOURTH))
+        {
+            cluster.with("belay.markets", cluster.get("belay.markets") + ",second,ORDERS,TRADES")
+                .with("belay.kv.limits.markets", "limits,second");
         }
 
         Files.writeString(directory.resolve("orders"), "buy\nsell\n");
         Files.createDirectory(directory.resolve("cold"));
         Files.writeString(Files.createFile(directory.resolve("secret"), PosixFilePermissions.asFileAttribute(
             PosixFilePermissions.fromString("rw-------"))), SecretFile.newSecret());
-        variables = Map.of("$driver", cluster.aeronDirectory(), "$config", cluster.file(ALPHA).toString(),
-            "$other", cluster.file(BETA).toString(), "$dir", directory.toString());
-    }
-
-    private boolean has(final Release feature)
-    {
-        return release.compareTo(feature) >= 0;
+        variables.putAll(Map.of("$driver", cluster.aeronDirectory(), "$config", cluster.file(ALPHA).toString(),
+            "$other", cluster.file(BETA).toString(), "$dir", directory.toString()));
     }
 
     void run()
@@ -107,10 +110,17 @@ final class CommandScenario implements AutoCloseable
         start("node $other");
         awaitHealthy();
         change("readers forget risk --aeron-dir $driver");
-        if (has(Release.THIRD))
+        if (release.isAtLeast(Release.THIRD))
         {
             useTheStore();
             useFiles();
+        }
+
+        if (release.isAtLeast(Release.FOURTH))
+        {
+            useFormat4();
+            useShards();
+            monitorServices();
         }
 
         children.forEach(Child::kill);
@@ -124,9 +134,9 @@ final class CommandScenario implements AutoCloseable
         query("status $dir/alpha", "dump $dir/alpha", "status --no-such-option", "node --print-config $config",
             "driver --print-config --profile frugal --format json", "config check $config", "config check $config $other",
             "config explain belay.dir" + CONFIG, "config docs", "link check $dir/secret", "link new", "completion",
-            "help exit-codes",
+            "help exit-codes", "link new --role read --name risk", "classpath client",
             "coordinator --print-config $config -Dbelay.coordination.member=c1 -Dbelay.coordination.directory=$dir/c1");
-        if (has(Release.SECOND))
+        if (release.isAtLeast(Release.SECOND))
         {
             cluster.coordinators().start("c1");
             Await.until("a coordinator leads", () -> 0 == run("cluster members" + CONFIG).code());
@@ -150,7 +160,7 @@ final class CommandScenario implements AutoCloseable
             "metrics --once $dir/alpha", "dashboard --out $dir/page.html" + CONFIG,
             "cluster keepers" + CONFIG, "cluster files" + CONFIG);
         change("cluster snapshot" + CONFIG);
-        if (has(Release.SECOND))
+        if (release.isAtLeast(Release.SECOND))
         {
             start("serve --aeron-dir $driver --listen 127.0.0.1:0");
         }
@@ -216,6 +226,51 @@ final class CommandScenario implements AutoCloseable
 
         Await.until("the upload", () -> run("rebuild $dir/new --from $dir/cold --market BTC-USD --dry-run").out()
             .contains("storedTxid=4 "), () -> run("rebuild $dir/new --from $dir/cold --dry-run"));
+    }
+
+    private void useFormat4()
+    {
+        situation = "format 4";
+        variables.put("$written", run("kv put cash 0 --timeout 60s" + CONFIG).out().strip());
+        changeTheStore("add cash 5", "add cash -100 --min 0", "count", "history cash", "watch cash --after $written --limit 1",
+            "expire cash --ttl 1h", "expire nobody --never", "export --format csv", "export $dir/keys.jsonl",
+            "import $dir/keys.jsonl --dry-run", "import $dir/keys.jsonl", "upgrade");
+    }
+
+    private void useShards()
+    {
+        situation = "shards";
+        changeTheStore("split c --dry-run", "split c --yes", "partition add-rule orders/",
+            "partition add orders/ BTC --to second", "partition list", "put orders/ETH/1 1", "partition remove orders/ BTC",
+            "partition remove-rule orders/", "merge c --dry-run", "merge c");
+        change("kv split b --timeout 60s" + CONFIG);
+        for (final String line : List.of("shards", "shards cash", "shards --check", "shards --repair", "status", "locks", "heat"))
+        {
+            query("kv " + line + CONFIG, "kv " + line + CONFIG + " --json");
+        }
+    }
+
+    /** Runs all the commands with text output, and then all again with JSON. */
+    private void changeTheStore(final String... lines)
+    {
+        for (final String format : List.of("", " --json"))
+        {
+            Stream.of(lines).forEach((line) -> change("kv " + line + CONFIG + " --timeout 60s" + format));
+        }
+    }
+
+    private void monitorServices()
+    {
+        situation = "all services";
+        start("redis --listen 0 --read-markets BTC-USD --write-markets BTC-USD" + CONFIG);
+        try (Replica replica =
+            Replica.start(ReleaseLedger.replicaAt(cluster.aeronDirectory(), ALPHA), ReleaseLedger.newLedger(release)))
+        {
+            Await.until("the primary has a snapshot", () -> replica.status().snapshotTxid() > 0, replica::status);
+            queryInBothFormats("status $dir/alpha", "cluster status" + CONFIG,
+                "files check --deep --from $dir/cold --market BTC-USD" + CONFIG);
+            query("metrics --once" + CONFIG);
+        }
     }
 
     private void afterTheNodesHaveDied()

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -394,11 +393,11 @@ class KvMonitoringTest
     }
 
     @Test
-    void shouldReportAReplicaThatHangsOrIsOfTheOldRelease() throws IOException, URISyntaxException
+    void shouldReportAReplicaThatHangsOrIsOfTheOldRelease() throws IOException
     {
         newCluster(STORE).startNodes();
         final Child old = Child.belayOn(
-            ReleasePrograms.classPath(Release.THIRD, directory), "kv", "serve", "--config", cluster.file(BETA).toString());
+            Release.THIRD.classPath(), "kv", "serve", "--config", cluster.file(BETA).toString());
         closeables.push(old);
         cluster.with("belay.kv.limits.format", "3");
         old.awaitLine("READY");

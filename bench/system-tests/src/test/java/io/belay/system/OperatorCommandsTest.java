@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,10 +99,10 @@ class OperatorCommandsTest
     }
 
     @Test
-    void shouldRefuseAReleasedToolOnlyWhileTheGroupIsSet() throws IOException, URISyntaxException
+    void shouldRefuseAReleasedToolOnlyWhileTheGroupIsSet() throws IOException
     {
         cluster.start(BETA);
-        final String old = ReleasePrograms.classPath(Release.THIRD, directory);
+        final String old = Release.THIRD.classPath();
         try (RunningNode alpha = cluster.with(OperatorGroup.KEY, ownId("gid").toString()).start(ALPHA);
             Child tool = Child.belayOn(old, handOver()))
         {

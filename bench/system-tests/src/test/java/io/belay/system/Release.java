@@ -1,70 +1,80 @@
 package io.belay.system;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.RandomAccessFile;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
+import io.belay.fixture.Child;
+import io.belay.fixture.ChildMain;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import io.belay.fixture.JournalContent.Item;
+import io.belay.journal.CycleFile;
+import io.belay.journal.JournalFiles;
 import io.belay.journal.Sha256;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.RunningNode;
 import io.belay.wire.Entry;
-import org.tukaani.xz.XZInputStream;
 
 /**
- * What a released version left behind, in a folder of the tests' resources that has the name of its commit.
- * {@link ReleaseRecorder} makes it.
+ * The record of a released version, in the directory of the test resources that is named after its commit.
+ * {@link ReleaseRecorder} writes it. All secrets and passwords in it were made for these tests.
  * <pre>
- *   nodes.zip.xz    the directories of two nodes: snapshots, epochs, several files, the first of them retired
- *   frames-*.txt    the live frames in each: market, position, txid, length, digest of the whole entry
+ *   nodes.zip.xz    the directories of two nodes, with snapshots and several epochs, after retention has deleted files
+ *   frames-*.txt    the live frames of each node: market, position, txid, length, digest of the entry
  *   snapshots.txt   the newest snapshots: node, market, txid
- *   readers.txt     since the second: {@link #COPY} and {@link #PLACES}, with the last txid of BTC that each had printed
- *   appends.txt     what a client with {@link #CLIENT_ID} appended: market, its sequence, txid, bytes
- *   classes.jar.xz  that version as its users have it, and the compiled programs
+ *   appends.txt     the appends of the client {@link #CLIENT_ID}: market, client sequence, txid, payload
+ *   classes.jar.xz  the released classes and the compiled programs
  *   surface.txt     {@link PublicSurface}
  *   commands.txt    {@link CommandContract} of each step of {@link CommandScenario}
- *   program/        sources of the programs, and what each printed
- *   services.zip.xz since the third: {@link ReleaseServices}; frames-cold.txt lists the frames in its cold tier
+ *   program/        the source and the output of each program
+ * From the second release:
+ *   readers.txt     {@link #DROP_COPY} and {@link #POSITIONS}, with the last txid of BTC that each reader has printed
+ * From the third:
+ *   services.zip.xz {@link ReleaseServices}; frames-cold.txt lists the frames in its cold tier
  *   store.txt       the history of its key-value store: a timestamp, and the content at that time
- *   link.txt        a link secret made for these tests, and its id
+ *   link.txt        a link secret and its id
+ * From the fourth:
+ *   shards.zip.xz   {@link ReleaseShards}; shards.txt lists its keys
+ *   ledger.zip.xz   {@link ReleaseLedger}; ledger.txt lists its replies
+ *   roles.txt       a secret file with the roles node, append and read; role-ids.txt has their ids
+ *   redis-users.txt a password file of the Redis gateway
+ *   packages.txt    the Java packages of each jar
  * </pre>
  */
 enum Release
 {
-    /** Of the classes there are those of a trading process. */
+    /** 0.1.0. Only the classes that a client needs are recorded. */
     FIRST("05fb119", Cluster.BETA),
-    /**
-     * The nodes of the first one, upgraded. They run two of three coordinators; alpha goes on alone, as these have decided.
-     * Beside them are {@link #COPY} and {@link #PLACES} of readers.
-     */
+    /** 0.2.0. The nodes of the first release, upgraded. They run two of three coordinators, which let alpha run at W=1. */
     SECOND("77afd287", Cluster.ALPHA),
-    /** The nodes of the second release, upgraded; alpha owns the markets at W=1. Adds {@link ReleaseServices}. */
-    THIRD("4599dc31", Cluster.ALPHA);
+    /** Also 0.2.0. The nodes of the second release, upgraded; alpha owns the markets at W=1. */
+    THIRD("4599dc31", Cluster.ALPHA),
+    /** 0.3.0. The nodes of the third release, upgraded, with stored batches; alpha owns the markets at W=1. */
+    FOURTH("f33dd25b", Cluster.ALPHA);
 
     static final String BTC = "BTC-USD";
     static final String ETH = "ETH-USD";
     static final String SOLO = "SOLO";
     static final String IDLE = "IDLE";
     static final long CLIENT_ID = 4711;
-    /** Frames so large that a few of them fill a file. */
+    /** A few frames of this length fill a journal file. */
     static final int LARGE_BYTES = 1_000_000;
-    /** A reader's journal. */
-    static final String COPY = "copy";
-    /** A reader's file of how far it had come. */
-    static final String PLACES = "places";
-    private static final int BLOCK_BYTES = 1 << 16;
+    /** The directory of a reader's own journal. */
+    static final String DROP_COPY = "copy";
+    /** The file of a reader's positions. */
+    static final String POSITIONS = "places";
     /** The coordinator that runs in neither node. */
-    private static final String LONE_COORDINATOR = "c3";
+    private static final String STANDALONE_COORDINATOR = "c3";
 
     private final String commit;
     private final String owner;
@@ -73,6 +83,16 @@ enum Release
     {
         this.commit = commit;
         this.owner = owner;
+    }
+
+    static Release newest()
+    {
+        return values()[values().length - 1];
+    }
+
+    boolean isAtLeast(final Release other)
+    {
+        return compareTo(other) >= 0;
     }
 
     Path file(final String name)
@@ -85,13 +105,13 @@ enum Release
         return Files.readAllLines(file(name));
     }
 
-    /** The node that owned the markets with two disks. */
+    /** Returns the last owner of the replicated markets. */
     String owner()
     {
         return owner;
     }
 
-    /** The nodes as they are configured, not started yet. */
+    /** Configures the recorded nodes, and starts their media driver and the standalone coordinator. */
     Cluster cluster(final Path directory)
     {
         final Cluster cluster = Cluster.withDriver(directory)
@@ -110,13 +130,13 @@ enum Release
             .with("belay.market." + SOLO + ".standby.lost", "STOP")
             .with("belay.market.standby.lost", "ARBITER")
             .with("belay.market.degrade.after", "300ms")
-            .with("belay.journal.retention.bytes", "32m");
-        cluster.coordinators().start(LONE_COORDINATOR);
+            .with("belay.journal.retention.bytes", isAtLeast(FOURTH) ? "64m" : "32m");
+        cluster.coordinators().start(STANDALONE_COORDINATOR);
 
         return cluster;
     }
 
-    /** With the coordinator that it runs. */
+    /** Starts a node with its embedded coordinator. */
     RunningNode start(final Cluster cluster, final String node)
     {
         if (FIRST != this)
@@ -127,13 +147,13 @@ enum Release
         return cluster.start(node);
     }
 
-    /** What an application knew after a txid. */
+    /** Returns the content of the snapshot at a txid. */
     static byte[] state(final String market, final long txid)
     {
         return (market + " after " + txid).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A line for each frame of a node's journal, market by market. */
+    /** Returns a line for each frame of a node's journal, market by market. */
     static List<String> frames(final Path nodeDirectory)
     {
         final JournalContent content = JournalContent.of(nodeDirectory);
@@ -149,66 +169,56 @@ enum Release
             Sha256.digest(frame.message().duplicate()).hex();
     }
 
-    /** The classes of that version as a jar in a folder. */
-    Path classes(final Path folder) throws IOException
+    /** Returns whether the newest file of a node's journal has the format for stored batches. */
+    static boolean hasBatchFile(final Path nodeDirectory)
     {
-        final Path jar = folder.resolve(commit + ".jar");
-        try (InputStream classes = open("classes.jar.xz"))
+        return assertDoesNotThrow(() ->
         {
-            Files.copy(classes, jar);
-        }
-
-        return jar;
-    }
-
-    /** Puts the nodes' directories, and what else it left on disks, into a folder. */
-    void unpackNodes(final Path folder) throws IOException
-    {
-        unpack("nodes.zip.xz", folder);
-    }
-
-    void unpack(final String archive, final Path folder) throws IOException
-    {
-        try (ZipInputStream entries = new ZipInputStream(open(archive)))
-        {
-            for (ZipEntry entry = entries.getNextEntry(); null != entry; entry = entries.getNextEntry())
+            final List<Path> paths = JournalFiles.open(nodeDirectory.resolve("journal")).paths();
+            try (CycleFile file = CycleFile.open(paths.get(paths.size() - 1)))
             {
-                final Path path = folder.resolve(entry.getName());
-                if (entry.isDirectory())
-                {
-                    Files.createDirectories(path);
-                }
-                else
-                {
-                    Files.createDirectories(path.getParent());
-                    copy(entries, path);
-                }
+                return CycleFile.BATCH_FORMAT_VERSION == file.formatVersion();
             }
-        }
+        });
     }
 
-    /** Files that were made long at once are mostly holes. */
-    private static void copy(final InputStream bytes, final Path path) throws IOException
+    /** Writes a new file that only its owner can read, as Belay requires for secrets and passwords. */
+    static Path privateFile(final Path directory, final List<String> lines) throws IOException
     {
-        final byte[] nothing = new byte[BLOCK_BYTES];
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw"))
-        {
-            for (byte[] block = bytes.readNBytes(BLOCK_BYTES); block.length > 0; block = bytes.readNBytes(BLOCK_BYTES))
-            {
-                final long end = file.getFilePointer() + block.length;
-                if (!Arrays.equals(block, 0, block.length, nothing, 0, block.length))
-                {
-                    file.write(block);
-                }
-
-                file.setLength(end);
-                file.seek(end);
-            }
-        }
+        return Files.write(Files.createTempFile(directory, "secret", ""), lines);
     }
 
-    private InputStream open(final String name) throws IOException
+    /** Returns the jar with the released classes and the compiled programs. */
+    Path jar()
     {
-        return new XZInputStream(Files.newInputStream(file(name)));
+        return ReleaseArchive.jar(file("classes.jar.xz"));
+    }
+
+    /** Returns the class path for the release's commands and programs. Third-party libraries have their current versions. */
+    String classPath()
+    {
+        final Stream<String> launchers = Stream.of(ReleaseProgramsMain.class, ChildMain.class, CommandRun.class)
+            .map((type) -> Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).toString());
+
+        return Stream.concat(Stream.of(jar().toString(), thirdPartyLibraries()), launchers).distinct()
+            .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    static String thirdPartyLibraries()
+    {
+        return Arrays.stream(Child.classPath().split(File.pathSeparator, -1))
+            .filter((path) -> path.endsWith(".jar") && !Path.of(path).getFileName().toString().startsWith("belay"))
+            .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    /** Copies the files of the nodes, coordinators and readers into a directory. */
+    void unpackNodes(final Path directory) throws IOException
+    {
+        unpack("nodes.zip.xz", directory);
+    }
+
+    void unpack(final String archive, final Path directory) throws IOException
+    {
+        ReleaseArchive.unpack(file(archive), directory);
     }
 }

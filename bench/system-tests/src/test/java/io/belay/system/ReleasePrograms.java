@@ -2,111 +2,105 @@ package io.belay.system;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.system.Release.BTC;
+import static io.belay.system.ReleaseLedger.ORDERS;
+import static io.belay.system.ReleaseLedger.TRADES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.fixture.Child;
-import io.belay.fixture.ChildMain;
 import io.belay.fixture.Cluster;
-import io.belay.node.RunningNode;
+import io.belay.runner.Replica;
 import io.belay.transport.UdpPorts;
 
-/** Runs the programs of a {@link Release} as processes of their own. */
+/** Runs the programs of a {@link Release} in another process. Results map the name of each program to its output. */
 final class ReleasePrograms
 {
     private ReleasePrograms()
     {
     }
 
-    /** Trading processes and readers beside two nodes of this version; what each printed. */
-    static Map<String, String> run(final Release release, final String classPath, final Path directory) throws IOException
+    /**
+     * Runs all clients and readers against nodes and services of this version. Each program continues with the data that the
+     * previous ones have left.
+     *
+     * @param classPath for the programs and the Redis gateway.
+     */
+    static Map<String, String> runClients(final Release release, final String classPath, final Path directory) throws IOException
     {
-        final Map<String, String> printed = new TreeMap<>();
-        final int[] ports = {UdpPorts.free(), UdpPorts.free()};
-        final String ofAlpha = "127.0.0.1:" + ports[0];
-        final String ofBeta = "127.0.0.1:" + ports[1];
-        try (Cluster cluster = Cluster.withDriver(directory).withStore(Cluster.STORE)
-            .with("belay.node.alpha.clients", ofAlpha).with("belay.node.beta.clients", ofBeta))
+        final String alphaClients = "127.0.0.1:" + UdpPorts.free();
+        final String betaClients = "127.0.0.1:" + UdpPorts.free();
+        try (Cluster cluster = Cluster.withDriver(directory))
         {
-            final RunningNode alpha = cluster.start(ALPHA);
-            cluster.start(BETA);
-            alpha.awaitLive(Release.BTC);
             final String driver = cluster.aeronDirectory();
-            printed.put("Trader", run(classPath, "Trader", driver, ALPHA));
-            if (Release.FIRST == release)
+            cluster.with("belay.markets", String.join(",", BTC, ORDERS, TRADES)).withStore(STORE, "second")
+                .with("belay.node.alpha.clients", alphaClients).with("belay.node.beta.clients", betaClients)
+                .with("belay.replica.timeout", "60s").startNodes();
+
+            final List<List<String>> programs = new ArrayList<>();
+            programs.add(List.of("Trader", driver, ALPHA));
+            if (release.isAtLeast(Release.SECOND))
             {
-                return printed;
+                final String remote = cluster.closeLater(BelayDriver.launch(DriverConfig.embedded())).aeronDirectoryName();
+                programs.add(List.of("RemoteTrader", remote, alphaClients, betaClients));
+                programs.add(List.of("Follower", driver, remote, cluster.machine().serveReaders(),
+                    directory.resolve("copy").toString()));
             }
 
-            try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
-                Child server = Child.belay("serve", "--aeron-dir", driver, "--listen", "127.0.0.1:0").awaitLine("READY serve"))
+            if (release.isAtLeast(Release.THIRD))
             {
-                final String elsewhere = lonely.aeronDirectoryName();
-                printed.put("RemoteTrader", run(classPath, "RemoteTrader", elsewhere, ofAlpha, ofBeta));
-                final String endpoint = server.output().replaceAll("(?s).*endpoint=(\\S+).*", "$1");
-                printed.put("Follower",
-                    run(classPath, "Follower", driver, elsewhere, endpoint, directory.resolve("copy").toString()));
+                cluster.stores().serve(ALPHA);
+                programs.add(List.of("HeldTrader", driver, BETA));
+                programs.add(List.of("StoreUser", driver, STORE));
             }
 
-            if (Release.SECOND != release)
+            if (release.isAtLeast(Release.FOURTH))
             {
-                printed.put("HeldTrader", run(classPath, "HeldTrader", driver, BETA));
-                final var store = cluster.stores().serve(ALPHA);
-                try (store)
-                {
-                    printed.put("StoreUser", run(classPath, "StoreUser", driver, Cluster.STORE));
-                }
+                cluster.closeLater(Replica.start(ReleaseLedger.replicaAt(driver, ALPHA), ReleaseLedger.newLedger(release)));
+                final Child redis = cluster.closeLater(Child.belayOn(classPath, "redis",
+                    "--config", cluster.file(ALPHA).toString(), "--listen", "0", "--read-markets", BTC, "--write-markets", BTC,
+                    "--password-file", Release.privateFile(directory, release.lines("redis-users.txt")).toString()));
+                programs.add(List.of("BatchTrader", driver, BETA));
+                programs.add(List.of("ShardUser", driver, STORE));
+                programs.add(List.of("LedgerUser", driver));
+                programs.add(
+                    List.of("RedisUser", redis.awaitLine("READY").output().replaceAll("(?s).*address=\\S+:(\\d+).*", "$1")));
             }
+
+            return run(classPath, programs);
         }
-
-        return printed;
     }
 
-    /** A program with a node inside; what it printed. */
-    static String embed(final String classPath, final Path directory) throws IOException
+    /** Runs one program, given as its main class and arguments, and returns its output. */
+    static String run(final String classPath, final String... program)
     {
-        return run(classPath, "Embedder", directory.toString(), Integer.toString(UdpPorts.free()));
+        return run(classPath, List.of(List.of(program))).get(program[0]);
     }
 
-    /** Returns the class path on which {@link Child#belayOn} runs the commands of a release. */
-    static String classPath(final Release release, final Path directory) throws IOException, URISyntaxException
+    private static Map<String, String> run(final String classPath, final List<List<String>> programs)
     {
-        final Path tests = Path.of(ChildMain.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-
-        return String.join(File.pathSeparator, release.classes(directory).toString(), tests.toString(), libraries());
-    }
-
-    /** Those of others: they are today's for old classes, too. */
-    static String libraries()
-    {
-        return Arrays.stream(Child.classPath().split(File.pathSeparator, -1))
-            .filter((path) -> path.endsWith(".jar") && !Path.of(path).getFileName().toString().startsWith("belay-"))
-            .collect(Collectors.joining(File.pathSeparator));
-    }
-
-    static String run(final String classPath, final String program, final String... args) throws IOException
-    {
-        final Process process = Child.javaOn(classPath, program, args).redirectErrorStream(true).start();
-        try (InputStream output = process.getInputStream())
+        final String[] args = programs.stream().map((program) -> String.join("\n", program)).toArray(String[]::new);
+        final Map<String, String> outputs = new LinkedHashMap<>();
+        try (Child child =
+            Child.start(Child.javaOn(classPath, ReleaseProgramsMain.class.getName(), args).redirectErrorStream(true)))
         {
-            return new String(output.readAllBytes(), StandardCharsets.UTF_8).lines()
-                .filter((line) -> !line.startsWith("belay: ")) // A node's own words may change.
-                .collect(Collectors.joining("\n", "", "\n"));
+            assertEquals(0, child.awaitExit(), child::output);
+            Stream.of((child.output() + "\n").split("(?m)^" + ReleaseProgramsMain.HEADING, -1)).skip(1)
+                .map((section) -> section.replaceAll("(?m)^belay: .*\n", "")) // A node's log messages may change.
+                .map((section) -> section.split("\n", 2)).forEach((section) -> outputs.put(section[0], section[1]));
+            assertEquals(programs.size(), outputs.size(), child::output);
         }
-        finally
-        {
-            process.destroyForcibly();
-        }
+
+        return outputs;
     }
 }

@@ -115,7 +115,7 @@ final class ReleaseServices
             if ("1s".equals(interval))
             {
                 Await.until("a snapshot at both nodes", () -> store.status().values().stream()
-                    .allMatch((copy) -> null != copy && copy.snapshotTxid() >= txid), store::status);
+                    .allMatch((replica) -> null != replica && replica.snapshotTxid() >= txid), store::status);
             }
 
             cluster.stores().closeClients();

@@ -6,7 +6,6 @@ import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
 import static io.belay.system.Release.BTC;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
@@ -14,8 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,8 +32,6 @@ import io.belay.driver.LinkConfig;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
-import io.belay.journal.CycleFile;
-import io.belay.journal.JournalFiles;
 import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -48,9 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The last release without batches works with this version. Each node and its media driver are processes, as on two machines. */
+/** Releases with and without batches work with this version. Each node and its media driver are processes, as on two machines. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReleasedBatchesTest
@@ -67,12 +62,10 @@ class ReleasedBatchesTest
     @TempDir
     private Path directory;
     private Cluster cluster;
-    private String released;
 
     @BeforeEach
-    void configure() throws IOException, URISyntaxException
+    void configure()
     {
-        released = ReleasePrograms.classPath(Release.THIRD, directory);
         cluster = Cluster.withoutDriver(directory).with("belay.replica.timeout", "10s")
             .with("belay.driver.profile", "frugal"); // The default on few cores, which has the private driver.
         drivers.keySet().forEach((node) -> cluster.with("belay.node." + node + ".clients", "127.0.0.1:" + UdpPorts.free()));
@@ -86,43 +79,50 @@ class ReleasedBatchesTest
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReplicateBurstsInBothDirections(final boolean isEncrypted) throws IOException
+    @CsvSource({"THIRD, false", "THIRD, true", "FOURTH, true"})
+    void shouldReplicateBurstsInBothDirections(final Release release, final boolean isEncrypted) throws IOException
     {
+        final String released = release.classPath();
         if (isEncrypted)
         {
-            final Path secret = Files.createTempFile(directory, "secret", "");
-            Files.writeString(secret, Release.THIRD.lines("link.txt").get(0));
+            final Path secret = Release.privateFile(directory,
+                release.isAtLeast(Release.FOURTH) ? release.lines("roles.txt") : release.lines("link.txt").subList(0, 1));
             cluster.with(LinkConfig.FILE_KEY, secret.toString()).with(LinkConfig.MODE_KEY, "sealed");
         }
 
         final Child old = startPair(released);
-        try (BurstClient besideNew = client(ALPHA, true); BurstClient besideOld = client(BETA, true))
+        try (BurstClient atCurrent = client(ALPHA, true); BurstClient atReleased = client(BETA, true))
         {
             for (final String owner : List.of(ALPHA, BETA, ALPHA, BETA))
             {
-                bursts(besideNew, besideOld);
+                bursts(atCurrent, atReleased);
                 final CompletableFuture<CommandRun> handOver = CompletableFuture.supplyAsync(() -> belay(
                     "handover", "--aeron-dir", drivers.get(owner), "--market", BTC, "--to", ALPHA.equals(owner) ? BETA : ALPHA));
                 while (!handOver.isDone())
                 {
-                    bursts(besideNew, besideOld);
+                    bursts(atCurrent, atReleased);
                 }
 
                 expect(0, "DONE", handOver.join());
             }
 
-            bursts(besideNew, besideOld);
+            bursts(atCurrent, atReleased);
         }
 
         assertBothHaveEachOrderOnce();
         assertTrue(succeeds(released, "status", cluster.directoryOf(ALPHA)).matches("(?s).*BTC-USD +owner +LIVE.*"));
+        if (release.isAtLeast(Release.FOURTH))
+        {
+            drivers.keySet().forEach((node) -> assertTrue(Release.hasBatchFile(cluster.directoryOf(node)), node));
+            assertReadsEachOrderOnce(start(released, "read", "--aeron-dir", drivers.get(ALPHA), "--all"));
+        }
+
         old.kill();
         succeeds(released, "verify", cluster.directoryOf(BETA));
     }
 
     @Test
-    void shouldFillAReleasedStandbyFromStoredBatches()
+    void shouldReplicateStoredBatchesToAnEmptyReleasedStandby()
     {
         final Child standby = startPair(current);
         try (BurstClient client = client(ALPHA, true))
@@ -130,14 +130,14 @@ class ReleasedBatchesTest
             Await.until("the owner stores batches", () ->
             {
                 client.burst();
-                return hasBatchFile();
+                return Release.hasBatchFile(cluster.directoryOf(ALPHA));
             });
             bursts(client);
         }
 
         standby.kill();
         IoUtil.delete(cluster.directoryOf(BETA).toFile(), false);
-        start(released, "node", config(BETA)).awaitLine("READY");
+        start(Release.THIRD.classPath(), "node", config(BETA)).awaitLine("READY");
         awaitHealthy();
         try (BurstClient client = client(BETA, true))
         {
@@ -148,10 +148,10 @@ class ReleasedBatchesTest
     }
 
     @Test
-    void shouldServeReleasedClientsAndReaders() throws IOException
+    void shouldServeReleasedClientsAndReaders()
     {
         startPair(current);
-        final String printed = ReleasePrograms.run(released, "HeldTrader", drivers.get(ALPHA), ALPHA);
+        final String printed = ReleasePrograms.run(Release.THIRD.classPath(), "HeldTrader", drivers.get(ALPHA), ALPHA);
         assertEquals(20, printed.lines().filter((line) -> line.matches("(\\d+) held txid=\\1 DURABLE txid=\\1")).count(),
             printed);
         try (BurstClient client = client(ALPHA, false))
@@ -168,12 +168,12 @@ class ReleasedBatchesTest
 
         late.forEach(this::assertReadsEachOrderOnce);
         assertReadsEachOrderOnce(releasedReader(ALPHA));
-        assertFalse(hasBatchFile());
+        assertFalse(Release.hasBatchFile(cluster.directoryOf(ALPHA)));
     }
 
     private Child releasedReader(final String node)
     {
-        return start(released, "read", "--aeron-dir", drivers.get(node), "--all");
+        return start(Release.THIRD.classPath(), "read", "--aeron-dir", drivers.get(node), "--all");
     }
 
     private void assertReadsEachOrderOnce(final Child reader)
@@ -191,19 +191,6 @@ class ReleasedBatchesTest
             frames.stream().map((frame) -> Map.entry(frame.txid(), new String(frame.bytes(), UTF_8))).toList());
         assertIterableEquals(frames, JournalContent.of(cluster.directoryOf(BETA)).frames(BTC));
         awaitHealthy();
-    }
-
-    /** Whether the newest file of alpha's journal has the format for batches. */
-    private boolean hasBatchFile()
-    {
-        return assertDoesNotThrow(() ->
-        {
-            final List<Path> paths = JournalFiles.open(cluster.directoryOf(ALPHA).resolve("journal")).paths();
-            try (CycleFile file = CycleFile.open(paths.get(paths.size() - 1)))
-            {
-                return CycleFile.BATCH_FORMAT_VERSION == file.formatVersion();
-            }
-        });
     }
 
     private static void bursts(final BurstClient... clients)

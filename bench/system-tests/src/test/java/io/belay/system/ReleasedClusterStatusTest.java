@@ -3,8 +3,6 @@ package io.belay.system;
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
 
-import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,12 +28,10 @@ class ReleasedClusterStatusTest
 
     @TempDir
     private Path directory;
-    private String oldClassPath;
 
     @Test
-    void shouldPrintAndExitAsTheSecondRelease() throws IOException, URISyntaxException
+    void shouldPrintAndExitAsTheSecondRelease()
     {
-        oldClassPath = ReleasePrograms.classPath(Release.SECOND, directory);
         try (Cluster cluster = Cluster.withDriver(directory).withCoordinators(3))
         {
             cluster.with(CoordinatorConfig.MEMBERS, cluster.get(CoordinatorConfig.MEMBERS).replace("c3@", LONG_MEMBER + "@"))
@@ -56,13 +52,20 @@ class ReleasedClusterStatusTest
         final AtomicReference<String> both = new AtomicReference<>();
         Await.until("both versions exit with " + code + " and print the same", () ->
         {
-            try (Child old = Child.belayOn(oldClassPath, "cluster", "status", "--config", file))
+            final CommandRun today = CommandRun.of("cluster", "status", "--config", file);
+            if (code != today.code() || !today.out().contains(text))
             {
-                final CommandRun today = CommandRun.of("cluster", "status", "--config", file);
+                both.set(today.toString());
+
+                return false;
+            }
+
+            try (Child old = Child.belayOn(Release.SECOND.classPath(), "cluster", "status", "--config", file))
+            {
                 final CommandRun released = new CommandRun(old.awaitExit(), old.output() + "\n", "");
                 both.set(released + "\n" + today);
 
-                return released.equals(today) && code == today.code() && today.out().contains(text);
+                return released.equals(today);
             }
         }, both::get);
     }

@@ -41,7 +41,7 @@ class ReleasedCommandsTest
     private Path directory;
 
     @Test
-    void shouldNoticeWhatAScriptWouldNotice()
+    void shouldDetectOnlyChangesThatBreakScripts()
     {
         final String table = "MARKET  STATE\nfiles  LIVE\n";
         final String json = "{\"markets\":[{\"state\":\"LIVE\",\"w\":2}]}";
@@ -79,17 +79,16 @@ class ReleasedCommandsTest
     }
 
     @Test
-    void shouldKeepWhatScriptsRelyOn() throws IOException
+    void shouldKeepExitStatusesColumnsStatusWordsAndJsonKeys() throws IOException
     {
-        final Release[] releases = Release.values();
-        for (final Release release : releases)
+        for (final Release release : Release.values())
         {
             recordOf(release).forEach((step, facts) -> expected.computeIfAbsent(step, (key) -> new LinkedHashMap<>())
                 .computeIfAbsent(argumentsFor(release, step), (key) -> new TreeSet<>()).addAll(facts));
         }
 
         try (CommandScenario scenario =
-            new CommandScenario(releases[releases.length - 1], Child.classPath(), CommandRun::of, this::check, directory))
+            new CommandScenario(Release.newest(), Child.classPath(), CommandRun::of, this::check, directory))
         {
             scenario.run();
         }

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -38,12 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** While a pair is upgraded, a node of a released version and one of this one keep a market together, and decide together. */
+/** During a rolling upgrade, a released node and its coordinator work with those of this version. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReleasedNodesTest
 {
-    private static final Pattern GROUP_KNOWS = Pattern.compile("BTC-USD .* beta +alpha\\n");
+    private static final Pattern PLACEMENT = Pattern.compile("BTC-USD .* beta +alpha\\n");
 
     @TempDir
     private Path directory;
@@ -80,16 +78,16 @@ class ReleasedNodesTest
         assertEquals(0, change.code(), change::toString);
     }
 
-    private static CommandRun group(final Cluster cluster)
+    private static CommandRun placement(final Cluster cluster)
     {
         return CommandRun.of("cluster", "keepers", "--config", cluster.file(BETA).toString());
     }
 
     @ParameterizedTest
     @EnumSource(from = "SECOND")
-    void shouldWorkWithAnOldNode(final Release release) throws IOException, URISyntaxException
+    void shouldReplicateHandOverAndDegradeWithAReleasedNode(final Release release)
     {
-        final String old = ReleasePrograms.classPath(release, directory);
+        final String old = release.classPath();
         try (Cluster cluster = release.cluster(directory); Child alpha = startOld(cluster, old))
         {
             final RunningNode beta = release.start(cluster, BETA);
@@ -98,17 +96,17 @@ class ReleasedNodesTest
             handOver(cluster, ALPHA, BETA);
             append(cluster, 2);
 
-            Await.until("both have told the coordinators", () -> GROUP_KNOWS.matcher(group(cluster).out()).find(),
-                () -> group(cluster));
+            Await.until("the coordinators know both replicas", () -> PLACEMENT.matcher(placement(cluster).out()).find(),
+                () -> placement(cluster));
             alpha.kill();
             beta.awaitOwner(BTC, 1);
             append(cluster, 1);
-            try (Child again = startOld(cluster, old))
+            try (Child restarted = startOld(cluster, old))
             {
                 beta.awaitOwner(BTC, 2);
                 handOver(cluster, BETA, ALPHA);
                 append(cluster, 2);
-                again.terminate();
+                restarted.terminate();
             }
         }
 
@@ -117,9 +115,9 @@ class ReleasedNodesTest
     }
 
     @Test
-    void shouldHaveNoReadLeaseWhileAnOldNodeIsAReplica() throws IOException, URISyntaxException
+    void shouldHaveNoReadLeaseWhileAnOldNodeIsAReplica()
     {
-        final String old = ReleasePrograms.classPath(Release.THIRD, directory);
+        final String old = Release.THIRD.classPath();
         try (Cluster cluster = Cluster.withDriver(directory).with("belay.kv.limits.markets", BTC)
             .with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "1s");
             Child alpha = Child.belayOn(old, "node", cluster.file(ALPHA).toString()).awaitLine("READY");
@@ -156,7 +154,7 @@ class ReleasedNodesTest
     }
 
     @Test
-    void shouldShowANodeThatCannotReportAsAnOldVersionUntilItDies() throws IOException, URISyntaxException
+    void shouldShowANodeThatCannotReportAsAnOldVersionUntilItDies()
     {
         try (Cluster cluster = Cluster.withoutDriver(directory))
         {
@@ -164,15 +162,15 @@ class ReleasedNodesTest
                 .with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal")
                 .with("aeron.dir", directory.resolve("aeron").toString());
             final String file = cluster.file(ALPHA).toString();
-            try (Child alpha = Child.belayOn(ReleasePrograms.classPath(Release.SECOND, directory), "node", file);
-                ClusterPoller look = new ClusterPoller(Settings.of(cluster.properties(ALPHA))))
+            try (Child alpha = Child.belayOn(Release.SECOND.classPath(), "node", file);
+                ClusterPoller poller = new ClusterPoller(Settings.of(cluster.properties(ALPHA))))
             {
                 alpha.awaitLine("READY");
-                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(look.poll())),
-                    () -> look.poll().json());
+                Await.until("alpha is recognized", () -> "OLD VERSION, NO ANSWER: AT_RISK".equals(summary(poller.poll())),
+                    () -> poller.poll().json());
 
                 alpha.kill();
-                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(look.poll()));
+                assertEquals("NO ANSWER, NO ANSWER: DOWN", summary(poller.poll()));
             }
         }
     }

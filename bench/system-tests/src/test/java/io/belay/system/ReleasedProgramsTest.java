@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.fixture.Child;
+import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Programs, scripts and files that were written for a released version go on with this one. One test runs at a time: an old
- * reader gives its server five seconds, however busy the machine is.
+ * Programs, scripts and configuration files that were written for a release work with this version. The tests run one at a
+ * time, because a released reader waits only five seconds for its server.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
@@ -36,27 +37,34 @@ class ReleasedProgramsTest
     @EnumSource
     void shouldServeOldClientsAndReaders(final Release release) throws IOException
     {
-        final String old = release.classes(directory) + File.pathSeparator + ReleasePrograms.libraries();
-        assertPrinted(release, ReleasePrograms.run(release, old, directory));
+        assertOutputs(release, ReleasePrograms.runClients(release, release.classPath(), directory));
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldRunProgramsThatWereCompiledWithOldClasses(final Release release) throws IOException
     {
-        assertPrinted(release, ReleasePrograms.run(release, today(release), directory));
+        assertOutputs(release, ReleasePrograms.runClients(release, withCurrentJars(release), directory));
     }
 
     @Test
     void shouldRunAProgramThatEmbedsANodeAndReadsItsJournal() throws IOException
     {
-        assertPrinted(Release.FIRST,
-            Map.of("Embedder", ReleasePrograms.embed(today(Release.FIRST), directory.resolve("solo"))));
+        assertOutputs(Release.FIRST, Map.of("Embedder", ReleasePrograms.run(withCurrentJars(Release.FIRST),
+            "Embedder", directory.resolve("solo").toString(), Integer.toString(UdpPorts.free()))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void shouldRunAProgramThatUsesTheTestKit(final Release release) throws IOException
+    {
+        assertOutputs(release,
+            Map.of("TestKitUser", ReleasePrograms.run(withCurrentJars(release), "TestKitUser", directory.toString())));
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldStillHaveWhatProgramsScriptsAndFilesName(final Release release) throws IOException
+    void shouldKeepAllReleasedTypesOptionsAndSettings(final Release release) throws IOException
     {
         final List<String> released = release.lines("surface.txt");
         final List<String> missing = new ArrayList<>(released);
@@ -64,23 +72,22 @@ class ReleasedProgramsTest
         assertEquals(List.of(), missing);
     }
 
-    /** Whoever implements an interface of ours has what was asked for then. */
     @ParameterizedTest
     @EnumSource
-    void shouldAskNothingNewOfThoseWhoImplementAnInterface(final Release release) throws IOException
+    void shouldAddNoAbstractMethodToAReleasedInterface(final Release release) throws IOException
     {
         final Set<String> released = new HashSet<>(release.lines("surface.txt"));
         assertEquals(List.of(), PublicSurface.today(released).stream()
             .filter((line) -> line.endsWith(" abstract") && !released.contains(line)).toList());
     }
 
-    /** The first of two classes with one name counts, so the programs are all that is taken from the old jar. */
-    private String today(final Release release) throws IOException
+    /** The released jar comes last, so that only the programs are loaded from it. */
+    private static String withCurrentJars(final Release release)
     {
-        return Child.classPath() + File.pathSeparator + release.classes(directory);
+        return Child.classPath() + File.pathSeparator + release.jar();
     }
 
-    private static void assertPrinted(final Release release, final Map<String, String> programs) throws IOException
+    private static void assertOutputs(final Release release, final Map<String, String> programs) throws IOException
     {
         for (final Map.Entry<String, String> program : programs.entrySet())
         {

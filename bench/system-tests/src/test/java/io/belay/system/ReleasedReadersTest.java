@@ -5,8 +5,6 @@ import static io.belay.system.Release.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Readers of released versions get every frame or a clear error from a node whose clients append in batches. */
+/** Readers of the releases before 0.3.0 get every frame or a clear error from a node whose clients append in batches. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReleasedReadersTest
@@ -170,9 +168,9 @@ class ReleasedReadersTest
         assertTrue(CommandRun.of("status", node.directory().toString()).out().contains(BatchStorage.OLD_READER.line()));
     }
 
-    private void use(final Release release) throws IOException, URISyntaxException
+    private void use(final Release release)
     {
-        oldClassPath = ReleasePrograms.classPath(release, directory);
+        oldClassPath = release.classPath();
     }
 
     private Child old(final String... args)

@@ -24,22 +24,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key-value store, cold tier, announced files and link secret of a released version work with this one. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(value = Release.class, from = "THIRD")
 class ReleasedServicesTest
 {
-    private static final Release RELEASE = Release.THIRD;
-
+    @Parameter
+    private Release release;
     @TempDir
     private Path directory;
 
     private Cluster unpack() throws IOException
     {
-        RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
+        release.unpack(ReleaseServices.ARCHIVE, directory);
 
         return ReleaseServices.site(directory);
     }
@@ -59,7 +64,7 @@ class ReleasedServicesTest
             cluster.startNodes();
             cluster.stores().serve(BETA);
             final BelayStore store = cluster.stores().connect(STORE);
-            for (final String line : RELEASE.lines("store.txt"))
+            for (final String line : release.lines("store.txt"))
             {
                 final String[] version = line.split(" ", 2);
                 assertEquals(version[1], ReleaseServices.content(store.at(Long.parseLong(version[0]))));
@@ -76,12 +81,12 @@ class ReleasedServicesTest
     }
 
     @Test
-    void shouldRebuildFromAColdTierAndContinueIt() throws IOException
+    void shouldRebuildFromAColdTierAndContinueItAndServeTheAnnouncedFiles() throws IOException
     {
         try (Cluster cluster = unpack())
         {
             final Path before = rebuild("before");
-            assertEquals(RELEASE.lines("frames-cold.txt"), Release.frames(before));
+            assertEquals(release.lines("frames-cold.txt"), Release.frames(before));
             expect(0, "", belay("restore", before, "--market", BTC, "--out", directory.resolve("state")));
             assertEquals("as of " + ReleaseServices.SNAPSHOT_TXID, Files.readString(directory.resolve("state")));
 
@@ -89,6 +94,7 @@ class ReleasedServicesTest
             cluster.files().start(ALPHA);
             ReleaseServices.awaitUploaded(directory, BTC, cluster.market(BTC).append(ALPHA, 100, 100));
             assertEquals(Release.frames(directory.resolve(ALPHA)), Release.frames(rebuild("after")));
+            assertLostFilesAreDownloaded(cluster);
         }
     }
 
@@ -101,32 +107,26 @@ class ReleasedServicesTest
         return target;
     }
 
-    @Test
-    void shouldServeAnnouncedFilesToAMachineThatLostThem() throws IOException
+    private void assertLostFilesAreDownloaded(final Cluster cluster) throws IOException
     {
-        try (Cluster cluster = unpack())
+        final Path lost = directory.resolve(BETA).resolve("files");
+        IoUtil.delete(lost.toFile(), false);
+        expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
+        expect(0, "good=3", cluster.files().command(ALPHA, "verify"));
+        expect(0, "files=3 missing=0", cluster.files().command(BETA, "pull"));
+        for (final Map.Entry<String, String> file : ReleaseServices.FILES.entrySet())
         {
-            final Path lost = directory.resolve(BETA).resolve("files");
-            IoUtil.delete(lost.toFile(), false);
-            cluster.startNodes();
-            cluster.files().start(ALPHA);
-            expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
-            expect(0, "good=3", cluster.files().command(ALPHA, "verify"));
-            expect(0, "files=3 missing=0", cluster.files().command(BETA, "pull"));
-            for (final Map.Entry<String, String> file : ReleaseServices.FILES.entrySet())
-            {
-                assertEquals(file.getValue(), Files.readString(lost.resolve(file.getKey())));
-            }
-
-            assertFalse(Files.exists(lost.resolve(ReleaseServices.REMOVED_FILE)));
+            assertEquals(file.getValue(), Files.readString(lost.resolve(file.getKey())));
         }
+
+        assertFalse(Files.exists(lost.resolve(ReleaseServices.REMOVED_FILE)));
     }
 
     @Test
     void shouldDeriveTheSameIdFromALinkSecret() throws IOException
     {
-        final List<String> link = RELEASE.lines("link.txt");
-        final Path file = Files.writeString(Files.createTempFile(directory, "secret", ""), link.get(0));
+        final List<String> link = release.lines("link.txt");
+        final Path file = Release.privateFile(directory, link.subList(0, 1));
         expect(0, link.get(1), belay("link", "check", file));
     }
 }

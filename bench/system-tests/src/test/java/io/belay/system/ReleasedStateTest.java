@@ -27,6 +27,7 @@ import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -34,15 +35,16 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What users stored with a released version opens whole, and goes on. */
+/** The journals, snapshots, coordinator logs and reader positions of each release open intact, and can be continued. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes that begin.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for nodes to start.
 class ReleasedStateTest
 {
     private static final Pattern TXID = Pattern.compile(" txid=(\\d+)");
 
     @TempDir
     private Path directory;
+    private Outcome lastOutcome;
 
     private static List<String> framesOf(final Release release, final String node) throws IOException
     {
@@ -59,13 +61,14 @@ class ReleasedStateTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldFindEveryFrameAndTheStateOfApplicationsAndNoDamage(final Release release) throws IOException
+    void shouldReadEveryFrameAndSnapshotIntact(final Release release) throws IOException
     {
         release.unpackNodes(directory);
         for (final String node : List.of(ALPHA, BETA))
         {
             succeeds("verify", directory.resolve(node).toString());
             assertEquals(framesOf(release, node), Release.frames(directory.resolve(node)));
+            assertEquals(release.isAtLeast(Release.FOURTH), Release.hasBatchFile(directory.resolve(node)));
         }
 
         for (final String line : release.lines("snapshots.txt"))
@@ -86,25 +89,30 @@ class ReleasedStateTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldGoOnWhereItEndedAndKnowWhatClientsAppended(final Release release) throws IOException
+    void shouldResumeNodesAndReadersAndDeduplicateRecordedAppends(final Release release) throws IOException
     {
         release.unpackNodes(directory);
         final List<String> appends = release.lines("appends.txt");
         try (Cluster cluster = release.cluster(directory))
         {
-            final Map<String, RunningNode> nodes =
-                Map.of(ALPHA, release.start(cluster, ALPHA), BETA, release.start(cluster, BETA));
-            nodes.get(release.owner()).awaitOwner(BTC, 2);
-            nodes.get(release.owner()).awaitOwner(ETH, 2);
-            nodes.get(ALPHA).awaitLive(SOLO);
+            final RunningNode alpha = release.start(cluster, ALPHA);
+            if (release.isAtLeast(Release.SECOND))
+            {
+                alpha.awaitOwner(BTC, 1);
+                assertReadersResume(release, cluster);
+            }
 
-            final BelayClient client =
-                BelayClient.connect(cluster.context(release.owner()).clientId(Release.CLIENT_ID).outcomeHandler(this::keep));
-            try (client)
+            final RunningNode owner = Map.of(ALPHA, alpha, BETA, release.start(cluster, BETA)).get(release.owner());
+            owner.awaitOwner(BTC, 2);
+            owner.awaitOwner(ETH, 2);
+            alpha.awaitLive(SOLO);
+
+            try (BelayClient client = BelayClient.connect(cluster.context(release.owner()).clientId(Release.CLIENT_ID)
+                .outcomeHandler((outcome) -> lastOutcome = outcome.copy())))
             {
                 for (final String line : appends)
                 {
-                    assertKnown(client, line.split(" ", -1));
+                    assertDeduplicated(client, line.split(" ", -1));
                 }
 
                 final Outcome next = client.market(BTC).appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10);
@@ -128,31 +136,24 @@ class ReleasedStateTest
         return Long.parseLong(frame.split(" ", -1)[2]);
     }
 
-    private Outcome kept;
-
-    private void keep(final Outcome outcome)
-    {
-        kept = outcome.copy();
-    }
-
-    /** Sent again, it is answered with what it was numbered. */
-    private void assertKnown(final BelayClient client, final String... append)
+    /** Resends a recorded append, which must get its original txid. */
+    private void assertDeduplicated(final BelayClient client, final String... append)
     {
         final Market market = client.market(append[0]);
         final byte[] bytes = append[3].getBytes(StandardCharsets.UTF_8);
-        kept = null;
+        lastOutcome = null;
         Await.until("an outcome of " + append[3], () ->
         {
-            if (null == kept)
+            if (null == lastOutcome)
             {
                 retry(market, Long.parseLong(append[1]), bytes);
                 client.poll();
             }
 
-            return null != kept;
+            return null != lastOutcome;
         });
-        assertTrue(kept.isDurable() && kept.isRepeated(), kept::toString);
-        assertEquals(append[2], Long.toString(kept.txid()), kept::toString);
+        assertTrue(lastOutcome.isDurable() && lastOutcome.isRepeated(), lastOutcome::toString);
+        assertEquals(append[2], Long.toString(lastOutcome.txid()), lastOutcome::toString);
     }
 
     private static void retry(final Market market, final long sequence, final byte[] bytes)
@@ -163,14 +164,14 @@ class ReleasedStateTest
         }
         catch (final IllegalArgumentException ignore)
         {
-            // It is on its way.
+            // The append is still in flight.
         }
     }
 
-    /** The one that did not own the markets last. */
     @ParameterizedTest
     @EnumSource
-    void shouldFillAnEmptyNodeFromWhatAnOldOneHolds(final Release release) throws IOException
+    @Tag("slow")
+    void shouldReplicateAReleasedJournalToAnEmptyStandby(final Release release) throws IOException
     {
         release.unpackNodes(directory);
         final String empty = ALPHA.equals(release.owner()) ? BETA : ALPHA;
@@ -185,24 +186,25 @@ class ReleasedStateTest
 
         final long snapshot = release.lines("snapshots.txt").stream().filter((line) -> line.startsWith(empty + " " + BTC))
             .mapToLong(ReleasedStateTest::txid).max().orElseThrow();
-        final List<String> behindTheSnapshot = framesOf(release, release.owner()).stream()
+        final List<String> afterTheSnapshot = framesOf(release, release.owner()).stream()
             .filter((line) -> line.startsWith(BTC) && txid(line) > snapshot)
             .toList();
-        final List<String> filled = Release.frames(directory.resolve(empty));
-        assertTrue(filled.containsAll(behindTheSnapshot), filled::toString);
-        assertEquals(lastTxid(release) - snapshot, behindTheSnapshot.size());
+        final List<String> replicated = Release.frames(directory.resolve(empty));
+        assertTrue(replicated.containsAll(afterTheSnapshot), replicated::toString);
+        assertEquals(lastTxid(release) - snapshot, afterTheSnapshot.size());
     }
 
-    /** Alpha went on alone and has what beta lacks. Beta's journal does not say so. */
+    /** Alpha has continued at W=1 and has frames that beta lacks, which only the coordinators can tell beta. */
     @ParameterizedTest
     @EnumSource(names = "SECOND") // In later records beta is the standby, and knows of the decision.
-    void shouldKnowWhatTheCoordinatorsHaveDecided(final Release release) throws IOException
+    @Tag("slow")
+    void shouldKeepTheDecisionsOfTheCoordinators(final Release release) throws IOException
     {
         release.unpackNodes(directory);
         try (Cluster cluster = release.cluster(directory))
         {
             final RunningNode beta = release.start(cluster, BETA);
-            Await.until("it misses the other one", () -> beta.market(BTC).isOwner(), beta::err);
+            Await.until("beta considers itself the owner", () -> beta.market(BTC).isOwner(), beta::err);
             final String config = cluster.file(BETA).toString();
             Await.until("the coordinators answer", () -> CommandRun.of("cluster", "status", "--config", config).out()
                 .contains("alpha        none: beta is away"), () -> CommandRun.of("cluster", "status", "--config", config));
@@ -218,27 +220,20 @@ class ReleasedStateTest
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(from = "SECOND")
-    void shouldGoOnBehindWhatReadersHadTaken(final Release release) throws IOException
+    private void assertReadersResume(final Release release, final Cluster cluster) throws IOException
     {
-        release.unpackNodes(directory);
-        succeeds("verify", directory.resolve(Release.COPY).toString());
+        succeeds("verify", directory.resolve(Release.DROP_COPY).toString());
         final long last = lastTxid(release);
-        try (Cluster cluster = release.cluster(directory))
+        for (final String line : release.lines("readers.txt"))
         {
-            release.start(cluster, ALPHA).awaitOwner(BTC, 1);
-            for (final String line : release.lines("readers.txt"))
-            {
-                final String[] reader = line.split(" ", -1);
-                final long taken = Long.parseLong(reader[1]);
-                final CommandRun read = succeeds("read", "--aeron-dir", cluster.aeronDirectory(), "--market", BTC,
-                    Release.COPY.equals(reader[0]) ? "--journal" : "--resume", directory.resolve(reader[0]).toString(),
-                    "--payload", "none", "--limit", Long.toString(last - taken));
-                assertEquals(
-                    LongStream.rangeClosed(taken + 1, last).boxed().toList(),
-                    TXID.matcher(read.out()).results().map((found) -> Long.parseLong(found.group(1))).toList());
-            }
+            final String[] reader = line.split(" ", -1);
+            final long printed = Long.parseLong(reader[1]);
+            final CommandRun read = succeeds("read", "--aeron-dir", cluster.aeronDirectory(), "--market", BTC,
+                Release.DROP_COPY.equals(reader[0]) ? "--journal" : "--resume", directory.resolve(reader[0]).toString(),
+                "--payload", "none", "--limit", Long.toString(last - printed));
+            assertEquals(
+                LongStream.rangeClosed(printed + 1, last).boxed().toList(),
+                TXID.matcher(read.out()).results().map((found) -> Long.parseLong(found.group(1))).toList());
         }
     }
 }

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,10 +66,10 @@ class ReleasedStoreTest
     private String oldClassPath;
 
     @BeforeEach
-    void startNodes() throws IOException, URISyntaxException
+    void startNodes() throws IOException
     {
         RELEASE.unpack(ReleaseServices.ARCHIVE, directory);
-        oldClassPath = ReleasePrograms.classPath(RELEASE, directory);
+        oldClassPath = RELEASE.classPath();
         cluster = ReleaseServices.site(directory);
         cluster.startNodes();
     }

@@ -1,0 +1,117 @@
+package io.belay.system;
+
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.StoreCalls.bytes;
+import static io.belay.system.ReleaseShards.ACCOUNTS;
+import static io.belay.system.ReleaseShards.SECOND;
+import static io.belay.system.ReleaseShards.THIRD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.kv.Batch;
+import io.belay.kv.BelayStore;
+import io.belay.kv.ReplicaStatistics;
+import io.belay.kv.Result;
+import io.belay.kv.Shards;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** This version completes what was in progress in the sharded store of a release; see {@link ReleaseShards}. */
+@Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReleasedShardsTest
+{
+    @TempDir
+    private Path directory;
+    private Cluster cluster;
+
+    private void startNodes(final Release release) throws IOException
+    {
+        release.unpack(ReleaseShards.ARCHIVE, directory);
+        ReleaseShards.assertInterrupted(directory);
+        cluster = ReleaseShards.cluster(directory);
+        cluster.start(GAMMA);
+        cluster.startNodes();
+    }
+
+    @AfterEach
+    void stop()
+    {
+        CloseHelper.close(cluster);
+    }
+
+    /** Alpha's replicas open their database files, and beta's are restored from the snapshots. */
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void shouldFinishTheMoveAndResolveTheTransactions(final Release release) throws IOException
+    {
+        startNodes(release);
+        IoUtil.delete(directory.resolve(BETA).resolve("kv").toFile(), false);
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
+
+        assertRecovered(release);
+        assertEquals(List.of(BETA, BETA), cluster.log().lines().filter((line) -> line.contains("snapshot"))
+            .map((line) -> line.substring(0, line.indexOf(':'))).toList(), cluster::log);
+    }
+
+    /** The released process serves the owner's replicas, as it does halfway through a rolling upgrade. */
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    @Tag("slow")
+    void shouldAgreeWithAReleasedReplica(final Release release) throws IOException
+    {
+        startNodes(release);
+        try (Child released = Child.belayOn(release.classPath(), "kv", "serve", "--config", cluster.file(ALPHA).toString()))
+        {
+            released.awaitLine("READY");
+            cluster.stores().serve(BETA);
+
+            assertRecovered(release);
+        }
+    }
+
+    private void assertRecovered(final Release release) throws IOException
+    {
+        final BelayStore store = cluster.stores().connect(STORE);
+        final Shards shards = store.shards();
+        Await.until("the move has ended", () -> !shards.map().isChanging(), cluster::log);
+        assertEquals(List.of(STORE, THIRD, SECOND, THIRD, STORE), Stream.of("anna", "book/BTC/1", "ida", "paul", "trade/1")
+            .map((key) -> shards.map().shardOf(bytes(key))).toList(), cluster::log);
+        assertEquals("[anna=100, ida=70, karl=100, paul=130]", ACCOUNTS.stream().map(store::get).toList().toString());
+        assertEquals(release.lines("shards.txt"), ReleaseShards.otherKeys(store));
+        Await.until("no lock is left", () -> shards.locks(SECOND).isEmpty() && shards.locks(THIRD).isEmpty());
+        assertEquals(List.of(), shards.check());
+
+        assertEquals(Result.UNROUTABLE, store.commit(new Batch().put("book/ETH/1", "bid")).result());
+        assertEquals(Result.DONE, store.commit(ReleaseShards.transfer("paul", "karl", 1).delete(bytes("trade/1"))).result());
+        assertEquals("[anna=100, ida=70, karl=101, paul=129]", ACCOUNTS.stream().map(store::get).toList().toString());
+        for (final String shard : List.of(STORE, THIRD))
+        {
+            Await.until("the replicas of " + shard + " are equal", () -> haveEqualDigests(shards.statistics(shard)),
+                () -> shards.statistics(shard));
+        }
+    }
+
+    private static boolean haveEqualDigests(final Map<String, ReplicaStatistics> replicas)
+    {
+        return null != replicas.get(ALPHA) && null != replicas.get(BETA) &&
+            replicas.get(ALPHA).status().digest() == replicas.get(BETA).status().digest();
+    }
+}
