@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.belay</groupId>
   <artifactId>belay</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Belay</name>
   <description>A replicated write-ahead log for trading processes</description>

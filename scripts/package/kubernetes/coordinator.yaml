@@ -64,7 +64,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: belay, app.kubernetes.io/component: coordinator}
       containers:
         - name: coordinator
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [coordinator, /etc/belay/belay.properties]
           env:
             - name: BELAY_COORDINATION_MEMBER

@@ -73,7 +73,7 @@ spec:
         # As a sidecar, the driver starts before the node and stops after it. The node needs it to hand over its markets.
         - name: driver
           restartPolicy: Always
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [driver, /etc/belay/belay.properties]
           resources:
             limits: {cpu: "1", memory: 1536Mi}
@@ -87,7 +87,7 @@ spec:
         # There is no liveness probe. The node exits when a restart would help, and recovering a large journal can take a long
         # time.
         - name: node
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [node, /etc/belay/belay.properties]
           env:
             - name: BELAY_NODE
@@ -103,7 +103,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: data, mountPath: /var/lib/belay}
         - name: metrics
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [metrics, /var/lib/belay/node, --listen, "0.0.0.0:9464"]
           ports:
             - {name: metrics, containerPort: 9464}

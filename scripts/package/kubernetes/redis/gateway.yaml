@@ -62,7 +62,7 @@ spec:
         # As a sidecar, the driver stops after the gateway, which needs it to finish the commands that have started.
         - name: driver
           restartPolicy: Always
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [driver, /etc/belay/belay.properties]
           resources:
             limits: {cpu: "1", memory: 1536Mi}
@@ -74,7 +74,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       containers:
         - name: redis
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [redis, --config, /etc/belay/belay.properties]
           env:
             - {name: BELAY_REDIS_LISTEN, value: "0.0.0.0:6379"}
@@ -99,7 +99,7 @@ spec:
             - {name: memory, mountPath: /dev/shm}
             - {name: tmp, mountPath: /tmp}
         - name: metrics
-          image: belay:0.3.0
+          image: belay:0.4.0
           args: [metrics, --config, /etc/belay/belay.properties, --listen, "0.0.0.0:9464"]
           env:
             # Makes the exporter report a gateway that has never started.

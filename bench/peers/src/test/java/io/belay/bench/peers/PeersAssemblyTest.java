@@ -89,8 +89,8 @@ class PeersAssemblyTest
             assertTrue(names.stream().anyMatch((name) -> name.startsWith("bookkeeper-server")), names::toString);
             assertEquals(
                 List.of(
-                    "belay-bench-0.3.0.jar", "belay-journal-0.3.0.jar", "belay-media-driver-0.3.0.jar",
-                    "belay-support-0.3.0.jar", "belay-transport-0.3.0.jar", "belay-wake-0.3.0.jar"),
+                    "belay-bench-0.4.0.jar", "belay-journal-0.4.0.jar", "belay-media-driver-0.4.0.jar",
+                    "belay-support-0.4.0.jar", "belay-transport-0.4.0.jar", "belay-wake-0.4.0.jar"),
                 names.stream().filter((name) -> name.startsWith("belay")).toList());
             assertFalse(names.stream().anyMatch((name) -> name.startsWith("chronicle")), names::toString);
             assertFalse(names.stream().anyMatch((name) -> name.startsWith("agrona")), names::toString);

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 public final class ProductVersion
 {
     /** The version of this build. */
-    public static final String TEXT = "0.3.0";
+    public static final String TEXT = "0.4.0";
 
     private static final long PART_LIMIT = 1_000;
 
