@@ -41,7 +41,7 @@ class AllocationTest
             JournalReader reader = journal.newReader(1))
         {
             journal.allowStoredBatches(true);
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
 
             // The first rounds load classes and compile code. Take the best round, because the compiler may be active in any of
             // them.

@@ -122,7 +122,7 @@ class BlockSizesTest
     {
         final Path file = Files.write(directory.resolve("file"), new byte[2 * WriteThroughFile.BLOCK_MAX]);
         final int block = WriteThroughFile.directBytes(file);
-        assumeTrue(block > 0, "it is written through its page cache only");
+        assumeTrue(block > 0, "the file system has no direct I/O");
         final long reported = Files.getFileStore(file).getBlockSize();
         assertEquals(Math.max(WriteThroughFile.BLOCK_MIN, reported), block);
     }

@@ -18,15 +18,13 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.sbe.journal.CycleSummaryEncoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
 
-/**
- * Writes nonsense into what a journal reads, and makes the checksum good again, so that it gets as far as the decoders.
- */
+/** Corrupts a journal's files and recomputes the checksums, so that the corruption reaches the decoders. */
 final class ChecksummedGarbage
 {
     private static final int SUMMARY_CRC = MessageHeaderEncoder.ENCODED_LENGTH +
         CycleSummaryEncoder.crc32cEncodingOffset();
     private static final int WORD = Integer.BYTES;
-    private static final int NEAR = 200;
+    private static final int FIELD_BYTES = 200;
 
     private final Random random;
     private final Path root;
@@ -37,17 +35,17 @@ final class ChecksummedGarbage
         this.root = root;
     }
 
-    /** Writes some, and answers where. */
+    /** Corrupts one envelope, summary or marker file, and returns a description of the change. */
     static String into(final Path root, final Random random) throws IOException
     {
-        final ChecksummedGarbage nonsense = new ChecksummedGarbage(random, root);
+        final ChecksummedGarbage garbage = new ChecksummedGarbage(random, root);
 
         return switch (random.nextInt(6))
         {
-            case 0, 1 -> nonsense.envelope(true);
-            case 2 -> nonsense.envelope(false);
-            case 3, 4 -> nonsense.summary();
-            default -> nonsense.mark();
+            case 0, 1 -> garbage.envelope(true);
+            case 2 -> garbage.envelope(false);
+            case 3, 4 -> garbage.summary();
+            default -> garbage.mark();
         };
     }
 
@@ -65,7 +63,7 @@ final class ChecksummedGarbage
         return files.get(random.nextInt(files.size()));
     }
 
-    /** The cycle header, or an entry. */
+    /** Corrupts the cycle header, or a random envelope. */
     private String envelope(final boolean isHeader) throws IOException
     {
         final Path path = anyCycleFile();
@@ -74,10 +72,10 @@ final class ChecksummedGarbage
         final int at = envelopes.get(isHeader ? 0 : random.nextInt(envelopes.size()));
         final int length = bytes.getInt(at + Envelope.LENGTH_OFFSET);
         int shorter = length;
-        final StringBuilder what = new StringBuilder();
+        final StringBuilder description = new StringBuilder();
         for (int i = 1 + random.nextInt(2); i > 0; i--)
         {
-            what.append(overwrite(bytes, at + Envelope.UNSYNCED_OFFSET, at + Envelope.LENGTH + length));
+            description.append(overwrite(bytes, at + Envelope.UNSYNCED_OFFSET, at + Envelope.LENGTH + length));
         }
 
         if (0 == random.nextInt(4))
@@ -85,14 +83,14 @@ final class ChecksummedGarbage
             shorter = random.nextInt(length + 1);
             bytes.putInt(at + Envelope.LENGTH_OFFSET, shorter);
             bytes.putInt(at - WORD, Envelope.alignedLength(shorter));
-            what.append(" cut to ").append(shorter);
+            description.append(" cut to ").append(shorter);
         }
 
         final int begin = at + Envelope.LENGTH_OFFSET;
         bytes.putInt(at + Envelope.CRC_OFFSET, crc(bytes, begin, at + Envelope.LENGTH + shorter - begin));
         write(path, bytes);
 
-        return "envelope at " + at + " of " + path + ":" + what;
+        return "envelope at " + at + " of " + path + ":" + description;
     }
 
     private static List<Integer> envelopes(final ByteBuffer bytes)
@@ -114,24 +112,24 @@ final class ChecksummedGarbage
         final List<Path> files = cycleFiles().stream().filter(path -> Files.exists(CycleName.summary(path))).toList();
         final Path path = CycleName.summary(files.get(random.nextInt(files.size())));
         ByteBuffer bytes = read(path);
-        final StringBuilder what = new StringBuilder();
+        final StringBuilder description = new StringBuilder();
         for (int i = 1 + random.nextInt(2); i > 0; i--)
         {
-            what.append(overwrite(bytes, 0, bytes.capacity()));
+            description.append(overwrite(bytes, 0, bytes.capacity()));
         }
 
         if (0 == random.nextInt(5))
         {
             final int least = SUMMARY_CRC + WORD;
             bytes = bytes.slice(0, least + random.nextInt(bytes.capacity() - least)).order(ByteOrder.LITTLE_ENDIAN);
-            what.append(" cut to ").append(bytes.capacity());
+            description.append(" cut to ").append(bytes.capacity());
         }
 
         bytes.putInt(SUMMARY_CRC, 0);
         bytes.putInt(SUMMARY_CRC, crc(bytes, 0, bytes.capacity()));
         write(path, bytes);
 
-        return path + ":" + what;
+        return path + ":" + description;
     }
 
     private String mark() throws IOException
@@ -139,19 +137,19 @@ final class ChecksummedGarbage
         final List<String> names = List.of(JournalPaths.IDENTITY, JournalPaths.CLEAN_STOP, JournalPaths.RETAINED_FROM);
         final Path path = root.resolve(names.get(random.nextInt(names.size())));
         final MarkerFile mark = Files.exists(path) ? MarkerFile.read(path) : new MarkerFile(1, 1);
-        final MarkerFile nonsense = random.nextBoolean() ?
+        final MarkerFile garbage = random.nextBoolean() ?
             new MarkerFile(value(), mark.second()) : new MarkerFile(mark.first(), value());
-        nonsense.write(path, new KernelDisk());
+        garbage.write(path, new KernelDisk());
 
-        return path + ": " + nonsense;
+        return path + ": " + garbage;
     }
 
-    /** Writes a number of some width somewhere, mostly near the beginning, where the fields stand. */
+    /** Overwrites 1, 2, 4 or 8 bytes, usually near the start of the range, where the fields are. */
     private String overwrite(final ByteBuffer bytes, final int begin, final int end)
     {
-        final int room = 0 == random.nextInt(3) ? end - begin : Math.min(NEAR, end - begin);
+        final int span = 0 == random.nextInt(3) ? end - begin : Math.min(FIELD_BYTES, end - begin);
         final int width = 1 << random.nextInt(4);
-        final int at = begin + random.nextInt(Math.max(1, room - width + 1));
+        final int at = begin + random.nextInt(Math.max(1, span - width + 1));
         final long value = value();
         switch (width)
         {

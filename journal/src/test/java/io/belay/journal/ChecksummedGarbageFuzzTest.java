@@ -69,12 +69,12 @@ class ChecksummedGarbageFuzzTest
             for (final WriteMode mode : WriteMode.values())
             {
                 final JournalConfig config = FuzzImage.config(root, mode).withCheckedBytes(checkedBytes);
-                FuzzImage.checkHeap(() -> FuzzImage.open(config), ChecksummedGarbageFuzzTest::goOn);
+                FuzzImage.checkHeap(() -> FuzzImage.open(config), ChecksummedGarbageFuzzTest::readAndAppend);
             }
         }
         catch (final JournalException ex)
         {
-            FuzzImage.checkWords(ex, root);
+            FuzzImage.checkMessage(ex, root);
             assertNotEquals(0, verified, () -> "verify found nothing, but: " + ex.getMessage());
 
             return true;
@@ -83,7 +83,7 @@ class ChecksummedGarbageFuzzTest
         return false;
     }
 
-    private static void goOn(final ChronicleJournal journal)
+    private static void readAndAppend(final ChronicleJournal journal)
     {
         final long last = journal.durableSequence();
         read(journal, journal.cycles().get(0).firstSequence());

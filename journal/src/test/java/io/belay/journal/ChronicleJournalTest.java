@@ -36,7 +36,7 @@ class ChronicleJournalTest extends JournalContractTest
     @Override
     void refuseSync()
     {
-        disk.refuseForce(true);
+        disk.failFsyncs(true);
     }
 
     @Test

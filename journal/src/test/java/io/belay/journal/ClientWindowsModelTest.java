@@ -72,7 +72,7 @@ class ClientWindowsModelTest
             final int roll = random.nextInt(4_000);
             if (roll < 3)
             {
-                dieAndGoOn(withDeadTails, live.size(), random, clients);
+                supersedeShortTail(withDeadTails, live.size(), random, clients);
             }
             else if (roll < 6)
             {
@@ -99,7 +99,7 @@ class ClientWindowsModelTest
     }
 
     /** Appends and supersedes a tail that is shorter than the window. It includes frames of otherwise unknown clients. */
-    private static void dieAndGoOn(
+    private static void supersedeShortTail(
         final ClientWindows windows, final int txid, final SplittableRandom random, final List<Client> clients)
     {
         final int dead = random.nextInt(ClientWindows.WINDOW);
@@ -160,7 +160,7 @@ class ClientWindowsModelTest
         {
             if (0 == random.nextInt(20_000))
             {
-                dieWildly(windows, live.size(), random);
+                supersedeLongTail(windows, live.size(), random);
             }
 
             final double skew = random.nextDouble();
@@ -188,7 +188,7 @@ class ClientWindowsModelTest
         assertTrue(windows.isForgetful());
     }
 
-    private static void dieWildly(final ClientWindows windows, final int txid, final SplittableRandom random)
+    private static void supersedeLongTail(final ClientWindows windows, final int txid, final SplittableRandom random)
     {
         final int dead = random.nextInt(30_000);
         final int clients = 1 + random.nextInt(2_000);

@@ -62,7 +62,7 @@ class ClientWindowsRecoveryTest
             journals.small(directory).withRetention(retentionBytes, 0), () -> 1_800_000_000_000L, listener, disk);
     }
 
-    private static void keepHouse(final ChronicleJournal journal)
+    private static void runHousekeeping(final ChronicleJournal journal)
     {
         while (0 < journal.housekeeping().doWork())
         {
@@ -79,7 +79,7 @@ class ClientWindowsRecoveryTest
         }
 
         journal.sync();
-        keepHouse(journal);
+        runHousekeeping(journal);
     }
 
     /** Fills several files. An idle client has appended once, near the start. */
@@ -234,7 +234,7 @@ class ClientWindowsRecoveryTest
 
         try (ChronicleJournal journal = open(1))
         {
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertAllKnown(journal);
             assertTrue(Files.exists(directory.resolve(JournalPaths.CYCLES).resolve(second.getFileName())) ||
                 2 == journal.cycles().size(), "either it is there, or newer windows are");
@@ -255,7 +255,7 @@ class ClientWindowsRecoveryTest
         try (ChronicleJournal journal = open(1, new RefusingDisk()))
         {
             final int cycles = journal.cycles().size();
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertNull(journal.failure());
             assertEquals(cycles, journal.cycles().size());
             assertEquals(1, journal.firstSequence());
@@ -293,7 +293,7 @@ class ClientWindowsRecoveryTest
 
         try (ChronicleJournal journal = open(0))
         {
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(null != journal.cycles().get(0).summary());
             assertEquals(1, clientsFiles().size());
         }
@@ -383,8 +383,8 @@ class ClientWindowsRecoveryTest
 
                 one.sync();
                 other.sync();
-                keepHouse(one);
-                keepHouse(other);
+                runHousekeeping(one);
+                runHousekeeping(other);
                 assertNull(one.failure());
                 compare("seed " + seed + ", in life " + life, one, live, clients, random, wereFilesLost);
                 compare("seed " + seed + ", in life " + life, other, live, clients, random, false);

@@ -50,7 +50,7 @@ class ClientWindowsTest
     }
 
     /** Positions equal txids here. */
-    private void life(final long incarnation)
+    private void beginIncarnation(final long incarnation)
     {
         windows.onSession(CLIENT, incarnation, txid + 1, txid);
     }
@@ -65,9 +65,9 @@ class ClientWindowsTest
     void shouldTrackClientIncarnationOfEachFrame()
     {
         frame(CLIENT, 1);
-        life(5);
+        beginIncarnation(5);
         frames(CLIENT, 2, 2);
-        life(9);
+        beginIncarnation(9);
         frame(CLIENT, 4);
         assertMadeBy(0, 1);
         assertMadeBy(5, 2);
@@ -75,14 +75,14 @@ class ClientWindowsTest
         assertMadeBy(9, 4);
 
         supersedeFrom(4);
-        life(7);
+        beginIncarnation(7);
         frame(CLIENT, 4);
         assertMadeBy(7, 4);
         assertMadeBy(5, 3);
 
         for (int i = 0; i < Incarnations.CAPACITY; i++)
         {
-            life(10 + i);
+            beginIncarnation(10 + i);
             frame(CLIENT, 5 + i);
         }
 
@@ -140,7 +140,7 @@ class ClientWindowsTest
         assertEquals(ClientWindows.CLIENTS_MAX, windows.clientCount());
         assertTrue(windows.isForgetful());
         assertFound(1, 1, 1);
-        assertEquals(Remembered.FORGOTTEN, windows.find(2, 1), "it was silent for longest");
+        assertEquals(Remembered.FORGOTTEN, windows.find(2, 1), "the client that was idle longest is evicted");
         assertFalse(windows.isKnown(2));
         assertEquals(Remembered.FORGOTTEN, windows.find(6_000, 1));
         assertFound(3, 1, 3);

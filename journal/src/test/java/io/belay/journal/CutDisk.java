@@ -8,90 +8,67 @@ import java.util.Random;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A disk for worlds outside of this package that run the journal on files: it refuses, is full, and tells what a power
- * cut leaves at any moment, in the midst of a force too. With it come entries that say by their bytes which ones they are.
+ * Lets the simulator run a file journal on a {@link StableDisk}. The disk can fail, run out of space, and produce the image that
+ * a power cut would leave at any moment, even during an fsync. This class also appends and verifies numbered entries.
  */
 public final class CutDisk
 {
-    private static final double TORN = 0.3;
+    private static final double TORN_PAGE_SHARE = 0.3;
 
     private final StableDisk disk = new StableDisk();
     private final Frames frames = new Frames();
 
-    /**
-     * Opens a journal. What is there counts as being on the disk.
-     *
-     * @param config of the journal.
-     * @param clock  wall clock.
-     * @return the open journal.
-     * @throws IOException when its files cannot be listed.
-     */
+    /** Opens a journal. Files that already exist count as fsynced. */
     public ChronicleJournal open(final JournalConfig config, final EpochClock clock) throws IOException
     {
         if (Files.isDirectory(config.directory()))
         {
-            disk.settle(config.directory());
+            disk.assumeFsynced(config.directory());
         }
 
         return ChronicleJournal.open(config, clock, JournalListener.NONE, disk);
     }
 
-    /**
-     * @param refused whether every force fails from now on.
-     */
-    public void refuseForce(final boolean refused)
+    /** Sets whether every fsync fails. */
+    public void failFsyncs(final boolean isFailing)
     {
-        disk.refuseForce(refused);
+        disk.failFsyncs(isFailing);
     }
 
-    /**
-     * @param bytes that the file system claims to have left.
-     */
+    /** Limits the free space that the file system reports. */
     public void usableBytes(final long bytes)
     {
         disk.usableBytes(bytes);
     }
 
-    /**
-     * @param hook is run before each force, on the thread that forces; what it throws ends that.
-     */
-    public void beforeForce(final Runnable hook)
+    /** Sets a hook that runs before each fsync, on the calling thread. An exception from the hook aborts the fsync. */
+    public void beforeFsync(final Runnable hook)
     {
-        disk.beforeForce(hook);
+        disk.beforeFsync(hook);
     }
 
     /**
-     * Builds what a power cut leaves now: all that was forced, and of the rest any pages and names, some pages torn.
+     * Writes the image that a power cut would leave now: everything that was fsynced, and a random subset of the other pages and
+     * directory entries. Some of those pages are torn.
      *
-     * @param journal directory of it.
-     * @param image   directory to make.
-     * @param seed    that says which.
-     * @throws IOException when it cannot be written.
+     * @param journal the journal's directory.
+     * @param image the directory to create.
+     * @param seed selects the subset.
+     * @throws IOException if the image cannot be written.
      */
     public void cut(final Path journal, final Path image, final long seed) throws IOException
     {
-        disk.cut(journal, image, new Random(seed), TORN);
+        disk.cut(journal, image, new Random(seed), TORN_PAGE_SHARE);
     }
 
-    /**
-     * Appends the next entry.
-     *
-     * @param journal       to append to.
-     * @param payloadLength of the frame.
-     */
+    /** Appends the next numbered frame. */
     public void append(final Journal journal, final int payloadLength)
     {
         journal.append(frames.buffer(), 0, frames.frame(journal.appendedSequence() + 1, payloadLength));
     }
 
-    /**
-     * Reads entries until one is not what was appended, or there are no more.
-     *
-     * @param journal      to read.
-     * @param fromSequence first one.
-     * @return the last one that is what it should be.
-     */
-    public long readable(final Journal journal, final long fromSequence)
+    /** Reads up to the end or the first entry that differs from what was appended, and returns the last correct sequence. */
+    public long lastReadableSequence(final Journal journal, final long fromSequence)
     {
         final long[] last = {fromSequence - 1};
         try (JournalReader reader = journal.newReader(fromSequence))
@@ -111,10 +88,7 @@ public final class CutDisk
         return last[0];
     }
 
-    /**
-     * @param journal to ask.
-     * @return the last txid of the frames that it takes for its own.
-     */
+    /** Returns the last txid that the journal reports for the test market, or 0. */
     public static long lastTxid(final Journal journal)
     {
         final MarketHistory market = journal.markets().get(Frames.MARKET);

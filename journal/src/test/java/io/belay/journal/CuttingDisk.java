@@ -10,12 +10,10 @@ import java.util.Random;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.WriteThroughFile;
 
-/**
- * A disk whose power is cut at the n-th force. What was there when it was made counts as on the disk.
- */
+/** A disk that loses power at the n-th fsync. Files that exist when it is created count as fsynced. */
 final class CuttingDisk implements Disk
 {
-    /** The process is gone. */
+    /** Stands for the death of the process. */
     static final class CutError extends Error
     {
         private static final long serialVersionUID = 1L;
@@ -27,13 +25,13 @@ final class CuttingDisk implements Disk
     private final Random random;
     private int remaining;
 
-    CuttingDisk(final Path root, final Path image, final int forces, final Random random) throws IOException
+    CuttingDisk(final Path root, final Path image, final int fsyncCount, final Random random) throws IOException
     {
         this.root = root;
         this.image = image;
         this.random = random;
-        this.remaining = forces;
-        disk.settle(root);
+        this.remaining = fsyncCount;
+        disk.assumeFsynced(root);
     }
 
     private void countDown() throws IOException

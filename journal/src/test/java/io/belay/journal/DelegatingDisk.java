@@ -10,7 +10,7 @@ import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.WriteThroughFile;
 
-/** This machine's disk, for tests that change one thing about it. */
+/** Delegates to the real disk, so that a test can override single operations. */
 class DelegatingDisk implements Disk
 {
     private final Disk kernel = new KernelDisk();

@@ -41,7 +41,7 @@ class FileSnapshotStoreTest
 
     private List<String> names() throws IOException
     {
-        try (Stream<Path> paths = Files.list(rig.folder()))
+        try (Stream<Path> paths = Files.list(rig.marketDirectory()))
         {
             return paths.map((path) -> path.getFileName().toString()).sorted().toList();
         }
@@ -115,12 +115,12 @@ class FileSnapshotStoreTest
         for (int refused = 1; refused <= 2; refused++)
         {
             final int[] left = {refused};
-            rig.disk.beforeForce(() -> rig.disk.refuseForce(0 == --left[0]));
+            rig.disk.beforeFsync(() -> rig.disk.failFsyncs(0 == --left[0]));
             assertRefused(SnapshotException.Reason.FAILED, "on command", () -> rig.store(5, SnapshotRig.random(2, 100)));
-            rig.disk.beforeForce(() -> { });
-            rig.disk.refuseForce(false);
+            rig.disk.beforeFsync(() -> { });
+            rig.disk.failFsyncs(false);
 
-            assertEquals(1, names().size(), "force " + refused + " failed");
+            assertEquals(1, names().size(), "fsync " + refused + " failed");
             assertEquals(3, rig.store.newest(MARKET_ID, 0).txid());
         }
 
@@ -227,10 +227,11 @@ class FileSnapshotStoreTest
     {
         rig.store(1, new byte[10]);
         rig.store(2, new byte[10]);
-        rig.disk.beforeForce(() -> assertTrue(Files.exists(rig.folder().resolve("0000000000000000001-000001.snapshot"))));
+        rig.disk.beforeFsync(() ->
+            assertTrue(Files.exists(rig.marketDirectory().resolve("0000000000000000001-000001.snapshot"))));
         rig.store(3, new byte[10]);
 
-        assertFalse(Files.exists(rig.folder().resolve("0000000000000000001-000001.snapshot")));
+        assertFalse(Files.exists(rig.marketDirectory().resolve("0000000000000000001-000001.snapshot")));
     }
 
     @Test
@@ -254,7 +255,7 @@ class FileSnapshotStoreTest
     {
         final StoredSnapshot good = rig.store(10, SnapshotRig.random(1, 5000));
         final StoredSnapshot bad = rig.store(20, SnapshotRig.random(2, 5000));
-        final Path file = rig.folder().resolve("0000000000000000020-000002.snapshot");
+        final Path file = rig.marketDirectory().resolve("0000000000000000020-000002.snapshot");
         final byte[] whole = Files.readAllBytes(file);
 
         for (int i = 0; i < bad.headLength(); i += 7)
@@ -289,8 +290,8 @@ class FileSnapshotStoreTest
         final Locale locale = Locale.forLanguageTag(language);
         rename(older, String.format(locale, "%019d-%06d.snapshot", 5, 1));
         rename(newest, String.format(locale, "%019d-%06d.snapshot", 6, 1)); // Each start counted from 1 again.
-        Files.createFile(rig.folder().resolve(String.format(locale, "%019d-%06d.superseded", 6, 7)));
-        Files.createFile(rig.folder().resolve(String.format(locale, "%06d.tmp", 3)));
+        Files.createFile(rig.marketDirectory().resolve(String.format(locale, "%019d-%06d.superseded", 6, 7)));
+        Files.createFile(rig.marketDirectory().resolve(String.format(locale, "%06d.tmp", 3)));
 
         final SnapshotFiles files = new SnapshotFiles(rig.directory);
         final Path copy = directory.resolve("copy");
@@ -303,7 +304,7 @@ class FileSnapshotStoreTest
             assertEquals(List.of(6L, 5L), rig.store.list(MARKET_ID).stream().map(StoredSnapshot::txid).toList());
             assertArrayEquals(SnapshotRig.random(2, 5000), rig.bytes(rig.store.list(MARKET_ID).get(0)));
             assertEquals(List.of(), rig.errors);
-            assertEquals(3, names().size(), () -> "what was begun is deleted: " + rig.folder());
+            assertEquals(3, names().size(), () -> "the partial file is deleted: " + rig.marketDirectory());
         }
 
         assertEquals(8, rig.store(6, new byte[3]).generation(), "behind the one that was set aside");
@@ -325,8 +326,8 @@ class FileSnapshotStoreTest
 
     private void rename(final StoredSnapshot snapshot, final String name) throws IOException
     {
-        Files.move(rig.folder().resolve(SnapshotName.stored(snapshot.txid(), snapshot.generation())),
-            rig.folder().resolve(name));
+        Files.move(rig.marketDirectory().resolve(SnapshotName.stored(snapshot.txid(), snapshot.generation())),
+            rig.marketDirectory().resolve(name));
     }
 
     private static void damage(final Path file, final long at, final int value) throws IOException
@@ -342,7 +343,7 @@ class FileSnapshotStoreTest
     void shouldReportFileTruncatedDuringRead() throws IOException
     {
         final StoredSnapshot stored = rig.store(10, SnapshotRig.random(1, 5000));
-        final Path file = rig.folder().resolve(names().get(0));
+        final Path file = rig.marketDirectory().resolve(names().get(0));
         try (SnapshotReader reader = rig.store.open(stored))
         {
             Files.write(file, new byte[100]);

@@ -16,9 +16,7 @@ import io.belay.wire.FrameBatchBuilder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Encodes entries, each of which says by its bytes which one it is.
- */
+/** Encodes entries. A frame's payload is derived from its txid, so that a reader can verify it. */
 final class Frames
 {
     static final long MARKET = 0x1122334455667788L;
@@ -34,7 +32,7 @@ final class Frames
         return buffer;
     }
 
-    /** Encodes a frame whose txid and position are its number, and answers its length. */
+    /** Encodes a frame whose txid and position are its number, and returns its length. */
     int frame(final long number, final int payloadLength)
     {
         return frame(MARKET, number, number, payloadLength);
@@ -125,7 +123,7 @@ final class Frames
         return sealed(Entry.HEADER_LENGTH + ClientSessionEncoder.BLOCK_LENGTH);
     }
 
-    /** CRC32C of the bytes alone of the frame that was encoded last. */
+    /** Returns the CRC32C of the payload of the last encoded frame. */
     int payloadCrc(final int payloadLength)
     {
         return crc.compute(buffer, Entry.FRAME_BYTES_OFFSET, payloadLength);
@@ -143,7 +141,7 @@ final class Frames
         return (byte)(txid * 31 + index);
     }
 
-    /** Whether this is the frame with a number, whole. */
+    /** Returns whether the entry is the intact frame with this number. */
     boolean matches(final DirectBuffer entry, final int offset, final int length, final long number)
     {
         if (Defect.NONE != Entry.check(entry, offset, length) || !crc.matches(entry, offset, length) ||

@@ -15,17 +15,17 @@ import io.belay.journal.cycle.JournalPaths;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * A journal to be damaged, small enough to be copied for each round: settled files of an earlier run, files of the last
- * run, summaries of most of them, marks.
+ * A journal for fuzzing, small enough to copy for each round. It has cycle files from two runs, summaries for most of them, and
+ * marker files.
  *
- * @param root           where it lies.
- * @param firstSequence  that is there.
- * @param syncedSequence up to which it was promised.
- * @param lastSequence   that may be there.
+ * @param root the journal's directory.
+ * @param firstSequence the first retained sequence.
+ * @param syncedSequence the last fsynced sequence.
+ * @param lastSequence the last appended sequence.
  */
 record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSequence)
 {
-    /** No process has it, so that no reader waits for a writer. */
+    /** An unused process id, so that readers do not wait for a writer. */
     private static final String DEAD_PID = "999999999";
     private static final long HEAP_BYTES_MAX = 64 << 20;
     private static final ThreadMXBean THREADS = (ThreadMXBean)ManagementFactory.getThreadMXBean();
@@ -36,30 +36,30 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
     private static final int RUN = 3;
     private static final int UNSYNCED = 7;
 
-    /** A journal with files so small that several of them are a million bytes. */
+    /** Returns a configuration with very small cycle files. */
     static JournalConfig config(final Path root, final WriteMode mode)
     {
         return JournalConfig.of(root).withEntryBytesMax(ENTRY_MAX).withCycleBytes(FILE_BYTES).withReserveBytes(0)
             .withWriteMode(mode);
     }
 
-    /** Opens it on a disk that is never asked to force: what a power cut does is no matter here. */
+    /** Opens a journal that skips every fsync, because these tests involve no power cut. */
     static ChronicleJournal open(final JournalConfig config)
     {
         return RiggedDisk.open(
-            config, SystemEpochClock.INSTANCE, JournalListener.NONE, RiggedDisk.Omission.EVERY_FORCE, () -> { });
+            config, SystemEpochClock.INSTANCE, JournalListener.NONE, RiggedDisk.Omission.EVERY_FSYNC, () -> { });
     }
 
     /**
-     * Writes one.
+     * Creates an image.
      *
-     * @param directory  for it, and for what it is made from.
-     * @param mode       how it is written.
-     * @param isRetired  whether retention has deleted its beginning.
-     * @param isInOrder  whether it was closed, or its process killed.
+     * @param directory receives the image and the journal that it is copied from.
+     * @param mode the write mode.
+     * @param isRetired whether retention has deleted the first files.
+     * @param isCleanStop true for a journal that was closed, false for one whose process was killed.
      */
     static FuzzImage write(
-        final Path directory, final WriteMode mode, final boolean isRetired, final boolean isInOrder)
+        final Path directory, final WriteMode mode, final boolean isRetired, final boolean isCleanStop)
         throws IOException
     {
         final Path root = directory.resolve("writer");
@@ -79,21 +79,21 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
             synced = journal.durableSequence();
             first = journal.cycles().get(0).firstSequence();
             assertTrue(journal.cycles().size() > 3 && isRetired == first > 1, () -> journal.cycles() + "");
-            if (!isInOrder)
+            if (!isCleanStop)
             {
                 append(journal, UNSYNCED);
                 PowerCutTest.copy(root, image);
             }
         }
 
-        if (isInOrder)
+        if (isCleanStop)
         {
             PowerCutTest.copy(root, image);
         }
 
         Files.writeString(image.resolve(JournalPaths.LOCK), DEAD_PID, StandardCharsets.US_ASCII);
 
-        return new FuzzImage(image, first, synced, isInOrder ? synced : synced + UNSYNCED);
+        return new FuzzImage(image, first, synced, isCleanStop ? synced : synced + UNSYNCED);
     }
 
     private static void fill(final ChronicleJournal journal)
@@ -125,29 +125,29 @@ record FuzzImage(Path root, long firstSequence, long syncedSequence, long lastSe
         return target;
     }
 
-    /** What {@code belay verify} answers to a shell. */
+    /** Returns the exit status of {@code belay verify}. */
     static int verify(final Path root)
     {
         return Verification.of(root).exitCode();
     }
 
-    /** Opens a journal, looks how much memory that took, and hands it on. */
+    /** Opens a journal, asserts that this allocated a bounded amount of heap, and passes the journal to the consumer. */
     static void checkHeap(final Supplier<ChronicleJournal> opening, final Consumer<ChronicleJournal> then)
     {
         final long beginBytes = THREADS.getCurrentThreadAllocatedBytes();
         try (ChronicleJournal journal = opening.get())
         {
             final long bytes = THREADS.getCurrentThreadAllocatedBytes() - beginBytes;
-            assertTrue(bytes < HEAP_BYTES_MAX, () -> bytes + " bytes of heap to open it");
+            assertTrue(bytes < HEAP_BYTES_MAX, () -> bytes + " bytes of heap were allocated to open the journal");
             then.accept(journal);
         }
     }
 
-    /** A refusal names what it is about, and says what to do. */
-    static void checkWords(final JournalException refusal, final Path root)
+    /** Asserts that the error message names the journal and a remedy. */
+    static void checkMessage(final JournalException refusal, final Path root)
     {
-        final String words = refusal.getMessage();
-        assertTrue(words.contains(root.toString()), words);
-        assertTrue(words.matches("(?s).*([Mm]ove|Free disk space|Delete nothing|use a newer|Check the|Look at).*"), words);
+        final String message = refusal.getMessage();
+        assertTrue(message.contains(root.toString()), message);
+        assertTrue(message.matches("(?s).*([Mm]ove|Free disk space|Delete nothing|use a newer|Check the|Look at).*"), message);
     }
 }

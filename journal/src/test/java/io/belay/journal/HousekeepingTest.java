@@ -74,7 +74,7 @@ class HousekeepingTest
                 assertEquals(JournalHousekeeping.URGENT, journal.housekeeping().doWork());
             }
 
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
             assertNull(journal.cycles().get(0).summary(), "the file is followed, but not sealed while it grows");
         }
     }

@@ -15,8 +15,8 @@ import io.belay.journal.cycle.SummaryFile;
 import io.belay.wire.FrameBatch;
 
 /**
- * What of a journal is still whole after a damage, looked up byte by byte without the journal's own code: so it can be
- * said whether a journal that was opened has let go of what it could have known about.
+ * Finds the intact entries of a corrupted journal by scanning its bytes, independently of the journal's readers. A test can then
+ * tell whether recovery has ignored evidence of data loss.
  */
 final class IntactEntries
 {
@@ -27,7 +27,6 @@ final class IntactEntries
     private long sealedSequence;
     private int count;
 
-    /** One that is whole. */
     private record Entry(String file, int offset, long sequence, long synced)
     {
     }
@@ -43,16 +42,16 @@ final class IntactEntries
         {
             if (Files.isRegularFile(path))
             {
-                intactEntries.look(path.getFileName().toString(), Files.readAllBytes(path));
+                intactEntries.scan(path.getFileName().toString(), Files.readAllBytes(path));
             }
 
-            intactEntries.lookBeside(path);
+            intactEntries.readSummary(path);
         }
 
         return intactEntries;
     }
 
-    private void lookBeside(final Path path) throws IOException
+    private void readSummary(final Path path) throws IOException
     {
         if (Files.isRegularFile(CycleName.summary(path)))
         {
@@ -61,13 +60,13 @@ final class IntactEntries
         }
     }
 
-    private void look(final String name, final byte[] bytes)
+    private void scan(final String name, final byte[] bytes)
     {
         final ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         for (int at = 0; at + HEADER <= bytes.length; at += Integer.BYTES)
         {
             if (bytes[at] == MAGIC[0] && bytes[at + 1] == MAGIC[1] && bytes[at + 2] == MAGIC[2] &&
-                bytes[at + 3] == MAGIC[3] && isWhole(buffer, at))
+                bytes[at + 3] == MAGIC[3] && isIntact(buffer, at))
             {
                 final long sequence = buffer.getLong(at + 16);
                 final boolean isBatch = buffer.getInt(at + 8) >= FrameBatch.FRAMES_OFFSET &&
@@ -78,7 +77,7 @@ final class IntactEntries
         }
     }
 
-    private static boolean isWhole(final ByteBuffer buffer, final int at)
+    private static boolean isIntact(final ByteBuffer buffer, final int at)
     {
         final int length = buffer.getInt(at + 8);
         if (length < 0 || length > buffer.capacity() - at - HEADER)
@@ -93,10 +92,10 @@ final class IntactEntries
     }
 
     /**
-     * An entry that was written when the wanted one was known to be on the disk, or null.
+     * Describes an intact entry that was written after a sequence had been fsynced, or returns null if there is none.
      *
-     * @param sequence wanted: all before it were read.
-     * @param file     in which that ended: only what lies behind is looked at.
+     * @param sequence the first sequence that could not be read.
+     * @param file the file in which reading ended. Only entries after that point count.
      */
     String proofOf(final long sequence, final String file)
     {
@@ -115,7 +114,7 @@ final class IntactEntries
         return null;
     }
 
-    /** The sequence that was on the disk when the last of the summaries that are there was made; 0 without any. */
+    /** Returns the sequence that the newest surviving summary proves to have been fsynced, or 0 if there is no summary. */
     long sealedSequence()
     {
         return sealedSequence;

@@ -53,7 +53,7 @@ class InvalidContentTest
     {
         final JournalException refusal = assertThrows(
             JournalException.class, () -> FuzzImage.open(FuzzImage.config(root, WriteMode.QUEUE)).close());
-        FuzzImage.checkWords(refusal, root);
+        FuzzImage.checkMessage(refusal, root);
 
         return refusal;
     }

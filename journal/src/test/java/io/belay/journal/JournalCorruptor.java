@@ -12,8 +12,8 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.CycleTail;
 
 /**
- * Damages the files of a journal as disks, file systems and people do: bits, runs of bytes, pages, ends, whole files.
- * No checksum is made good, so all of it can be noticed.
+ * Corrupts a journal as disks, file systems and operators do: single bits, byte ranges, pages, file lengths and whole files.
+ * Checksums are not recomputed, so the corruption is detectable.
  */
 final class JournalCorruptor
 {
@@ -22,7 +22,7 @@ final class JournalCorruptor
 
     private final Random random;
     private final Path root;
-    private final StringBuilder done = new StringBuilder();
+    private final StringBuilder description = new StringBuilder();
 
     private JournalCorruptor(final Random random, final Path root)
     {
@@ -30,25 +30,25 @@ final class JournalCorruptor
         this.root = root;
     }
 
-    /** Does one damage, or a few, and answers what it did. */
-    static String to(final Path root, final Random random) throws IOException
+    /** Makes one to four random changes, and returns their description. */
+    static String corrupt(final Path root, final Random random) throws IOException
     {
         final JournalCorruptor journalCorruptor = new JournalCorruptor(random, root);
         final int count = 0 == random.nextInt(4) ? 2 + random.nextInt(3) : 1;
         for (int i = 0; i < count; i++)
         {
-            journalCorruptor.one();
+            journalCorruptor.corruptOnce();
         }
 
-        return journalCorruptor.done.toString();
+        return journalCorruptor.description.toString();
     }
 
-    private void one() throws IOException
+    private void corruptOnce() throws IOException
     {
         final Path file = anyFile();
         if (0 == random.nextInt(4))
         {
-            say(ofNames(file));
+            describe(corruptWholeFile(file));
 
             return;
         }
@@ -56,13 +56,13 @@ final class JournalCorruptor
         final byte[] bytes = Files.readAllBytes(file);
         if (bytes.length > 0)
         {
-            say(ofBytes(file, bytes));
+            describe(corruptBytes(file, bytes));
         }
     }
 
-    private void say(final String what)
+    private void describe(final String what)
     {
-        done.append(what).append("; ");
+        description.append(what).append("; ");
     }
 
     private Path anyFile() throws IOException
@@ -73,7 +73,7 @@ final class JournalCorruptor
             all = paths.filter(Files::isRegularFile).sorted().toList();
         }
 
-        // Most rounds are for what holds entries; the marks are few and small.
+        // Prefer the cycle files, because the other files are few and small.
         final List<Path> cycles = all.stream().filter(path -> path.toString().endsWith(CycleName.SUFFIX)).toList();
 
         return cycles.isEmpty() || 0 == random.nextInt(3) ? pick(all) : pick(cycles);
@@ -84,7 +84,7 @@ final class JournalCorruptor
         return all.get(random.nextInt(all.size()));
     }
 
-    private String ofNames(final Path file) throws IOException
+    private String corruptWholeFile(final Path file) throws IOException
     {
         final Path other = anyFile();
         return switch (random.nextInt(7))
@@ -120,21 +120,21 @@ final class JournalCorruptor
             {
                 Files.delete(file);
                 Files.createDirectory(file);
-                yield "a directory for " + file;
+                yield "put a directory in place of " + file;
             }
         };
     }
 
     private static String swapped(final Path file, final Path other) throws IOException
     {
-        final byte[] mine = Files.readAllBytes(file);
+        final byte[] original = Files.readAllBytes(file);
         Files.write(file, Files.readAllBytes(other));
-        Files.write(other, mine);
+        Files.write(other, original);
 
         return "swapped " + file + " and " + other;
     }
 
-    private String ofBytes(final Path file, final byte[] bytes) throws IOException
+    private String corruptBytes(final Path file, final byte[] bytes) throws IOException
     {
         final int at = offset(file, bytes.length);
         final int kind = random.nextInt(10);
@@ -143,7 +143,7 @@ final class JournalCorruptor
         return "change " + kind + " at " + at + " of " + file;
     }
 
-    /** Half of them where entries lie; what is before and behind is mostly zeros. */
+    /** Picks an offset. In a cycle file it is usually among the entries, because the rest is mostly zeros. */
     private int offset(final Path file, final int length) throws IOException
     {
         if (!file.toString().endsWith(CycleName.SUFFIX) || random.nextInt(4) == 0)
@@ -174,15 +174,15 @@ final class JournalCorruptor
             case 5 -> page(bytes, at);
             default ->
             {
-                return moved(bytes, at, run, kind);
+                return resized(bytes, at, run, kind);
             }
         }
 
         return bytes;
     }
 
-    /** The file becomes shorter or longer. */
-    private byte[] moved(final byte[] bytes, final int at, final int run, final int kind)
+    /** Makes the file shorter or longer. */
+    private byte[] resized(final byte[] bytes, final int at, final int run, final int kind)
     {
         return switch (kind)
         {
@@ -203,21 +203,21 @@ final class JournalCorruptor
         return joined;
     }
 
-    /** A page is lost, written to a wrong place, or changes places with another. */
+    /** Zeroes a page, copies it over another, or swaps it with another. */
     private void page(final byte[] bytes, final int at)
     {
         final int page = at & -PAGE;
         final int other = random.nextInt(bytes.length) & -PAGE;
         final int length = Math.min(PAGE, bytes.length - Math.max(page, other));
-        final byte[] mine = Arrays.copyOfRange(bytes, page, page + length);
+        final byte[] original = Arrays.copyOfRange(bytes, page, page + length);
         switch (random.nextInt(3))
         {
             case 0 -> Arrays.fill(bytes, page, page + length, (byte)0);
-            case 1 -> System.arraycopy(mine, 0, bytes, other, length);
+            case 1 -> System.arraycopy(original, 0, bytes, other, length);
             default ->
             {
                 System.arraycopy(bytes, other, bytes, page, length);
-                System.arraycopy(mine, 0, bytes, other, length);
+                System.arraycopy(original, 0, bytes, other, length);
             }
         }
     }

@@ -105,7 +105,7 @@ class JournalFilesTest
             }
         }
 
-        assertTrue(shortestNs < 900_000_000, "it waited for nobody");
+        assertTrue(shortestNs < 900_000_000, "the reader waited although no writer is running");
         assertTrue(Files.exists(file));
     }
 
@@ -122,7 +122,7 @@ class JournalFilesTest
             {
                 if (7 == sequence) // The next step reaches the torn entry.
                 {
-                    rest.set(CompletableFuture.runAsync(() -> mend(file)));
+                    rest.set(CompletableFuture.runAsync(() -> repair(file)));
                 }
 
                 return true;
@@ -168,7 +168,7 @@ class JournalFilesTest
         return path;
     }
 
-    private void mend(final Path path)
+    private void repair(final Path path)
     {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE))
         {

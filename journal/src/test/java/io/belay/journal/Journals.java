@@ -9,9 +9,7 @@ import java.util.Random;
 import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.SystemEpochClock;
 
-/**
- * Small journals for tests, and what is asked of each of them.
- */
+/** Creates, fills and checks small journals. */
 final class Journals
 {
     static final int ENTRY_MAX = 32 << 10;
@@ -76,7 +74,7 @@ final class Journals
     }
 
     /** Runs housekeeping until it has no work left. */
-    static void keepHouse(final ChronicleJournal journal)
+    static void runHousekeeping(final ChronicleJournal journal)
     {
         while (0 < journal.housekeeping().doWork())
         {
@@ -84,7 +82,7 @@ final class Journals
         }
     }
 
-    /** Reads all from a sequence on, each entry the one that it should be, and answers the last. */
+    /** Reads and verifies all remaining entries, closes the reader, and returns the last sequence. */
     static long readAll(final JournalReader reader)
     {
         final Frames frames = new Frames();
@@ -104,8 +102,8 @@ final class Journals
     }
 
     /**
-     * Opens what a cut left, checks that nothing acknowledged is missing, and that the journal goes on. Then again, in
-     * the other mode.
+     * Opens the image of a power cut, and checks that no acknowledged entry is missing and that appends succeed. Then repeats the
+     * check in the other write mode.
      */
     void checkRecovers(final Path image, final long acknowledged, final String what)
     {
@@ -116,7 +114,7 @@ final class Journals
             {
                 final long last = journal.durableSequence();
                 assertTrue(
-                    last >= acknowledged, () -> what + ": " + acknowledged + " acknowledged, " + last + " there");
+                    last >= acknowledged, () -> what + ": " + acknowledged + " acknowledged, " + last + " recovered");
                 assertEquals(last, readAll(journal.newReader(1)), what);
                 assertEquals(
                     last, null == journal.markets().get(Frames.MARKET) ? 0 :

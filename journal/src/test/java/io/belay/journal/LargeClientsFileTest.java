@@ -56,7 +56,7 @@ class LargeClientsFileTest
     {
         final FrameBatchBuilder builder = new FrameBatchBuilder();
         journal.allowStoredBatches(true);
-        Journals.keepHouse(journal);
+        Journals.runHousekeeping(journal);
         for (int market = 1; market <= MARKETS; market++)
         {
             builder.begin(true).marketId(market).epoch(1L << 16).position(1).txid(1).hlc(1).clientId(7).clientSequence(1);
@@ -79,7 +79,7 @@ class LargeClientsFileTest
         }
 
         journal.sync();
-        Journals.keepHouse(journal);
+        Journals.runHousekeeping(journal);
 
         return path;
     }

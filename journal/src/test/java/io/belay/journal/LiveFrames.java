@@ -3,10 +3,10 @@ package io.belay.journal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All live frames of one market, kept naively: what windows must answer is read off them. */
+/** A reference model for {@link ClientWindows}: a plain list of all live frames of one market. */
 final class LiveFrames
 {
-    /** One of them; its place is its txid. */
+    /** A frame, whose txid is its index plus one. */
     record Frame(long clientId, long sequence, int crc)
     {
     }
@@ -33,7 +33,7 @@ final class LiveFrames
         return frames.get((int)txid - 1);
     }
 
-    /** By looking at every one. */
+    /** Computes the expected result of a lookup by a linear search. */
     Remembered expected(final long clientId, final long sequence)
     {
         int count = 0;

@@ -10,32 +10,30 @@ import java.nio.file.Path;
 import io.belay.journal.cycle.JournalLock;
 import io.belay.support.child.Jvm;
 
-/**
- * Another process, which asks for the lock of a journal when it is told to.
- */
+/** A second process that tries to acquire a journal's lock on request. */
 final class LockContender implements AutoCloseable
 {
     static final String TAKEN = "taken";
 
     private final Process process;
-    private final Writer orders;
-    private final BufferedReader answers;
+    private final Writer requests;
+    private final BufferedReader responses;
 
     LockContender() throws IOException
     {
         process = new ProcessBuilder(Jvm.small(LockContender.class)).redirectErrorStream(true).start();
-        orders = process.outputWriter(StandardCharsets.UTF_8);
-        answers = process.inputReader(StandardCharsets.UTF_8);
+        requests = process.outputWriter(StandardCharsets.UTF_8);
+        responses = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Ends with its parent, which closes the pipe. */
+    /** Exits when the parent closes the pipe. */
     public static void main(final String[] args) throws IOException
     {
         final BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String order = in.readLine(); null != order; order = in.readLine())
+        for (String request = in.readLine(); null != request; request = in.readLine())
         {
-            final Path directory = Path.of(order.substring(1));
-            System.out.println('?' == order.charAt(0) ? "" + JournalLock.isHeld(directory) : take(directory));
+            final Path directory = Path.of(request.substring(1));
+            System.out.println('?' == request.charAt(0) ? "" + JournalLock.isHeld(directory) : take(directory));
         }
     }
 
@@ -51,7 +49,7 @@ final class LockContender implements AutoCloseable
         }
     }
 
-    /** {@link #TAKEN}, and let go at once, or why not. */
+    /** Acquires and releases the lock. Returns {@link #TAKEN}, or the error message. */
     String tryToTake(final Path directory) throws IOException
     {
         return ask('!', directory);
@@ -62,18 +60,18 @@ final class LockContender implements AutoCloseable
         return Boolean.parseBoolean(ask('?', directory));
     }
 
-    private String ask(final char order, final Path directory) throws IOException
+    private String ask(final char request, final Path directory) throws IOException
     {
-        orders.write(order + directory.toString() + "\n");
-        orders.flush();
+        requests.write(request + directory.toString() + "\n");
+        requests.flush();
 
-        return answers.readLine();
+        return responses.readLine();
     }
 
     @Override
     public void close() throws IOException
     {
-        orders.close();
+        requests.close();
         process.destroyForcibly();
     }
 }

@@ -114,7 +114,7 @@ class PowerCutTest
         try (ChronicleJournal journal = journals.open(root, disk))
         {
             final int[] cuts = {0};
-            disk.beforeForce(() ->
+            disk.beforeFsync(() ->
             {
                 if (0 == random.nextInt(3))
                 {
@@ -128,7 +128,7 @@ class PowerCutTest
                 acknowledged[0] = journal.durableSequence();
             }
 
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> { });
         }
     }
 
@@ -292,11 +292,11 @@ class PowerCutTest
         final Path root = directory.resolve("journal");
         final Map<Path, byte[]> settled = new TreeMap<>();
         journals.open(root, disk).close();
-        disk.beforeForce(() -> readCycleFiles(root.resolve("cycles"), settled));
+        disk.beforeFsync(() -> readCycleFiles(root.resolve("cycles"), settled));
         final long last;
         try (ChronicleJournal journal = openRetired(root, disk))
         {
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> { });
             last = fillAndRetire(journal);
         }
 
@@ -357,7 +357,7 @@ class PowerCutTest
         }
 
         final int last = step;
-        assertTrue(step > 8, () -> "the recovery forced only " + last + " times");
+        assertTrue(step > 8, () -> "the recovery fsynced only " + last + " times");
     }
 
     /** Cuts the power at the n-th fsync of a recovery, unless it finishes earlier, and opens the resulting image. */
@@ -374,7 +374,7 @@ class PowerCutTest
         catch (final CuttingDisk.CutError ex)
         {
             isCut = true;
-            journals.checkRecovers(left, acknowledged, "seed " + SEED + ", recovery cut at force " + force);
+            journals.checkRecovers(left, acknowledged, "seed " + SEED + ", recovery cut at fsync " + force);
             delete(left);
         }
 

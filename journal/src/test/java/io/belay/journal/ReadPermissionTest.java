@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A missing file is not reported as a permission error. */
 class ReadPermissionTest
 {
-    private static final int LOOKS = 50_000;
+    private static final int CHECKS = 50_000;
 
     @TempDir
     private Path folder;
@@ -34,13 +34,13 @@ class ReadPermissionTest
         {
             while (!isOver.get())
             {
-                comeAndGo(file);
+                createAndDelete(file);
             }
         });
         other.start();
         try
         {
-            for (int i = 0; i < LOOKS; i++)
+            for (int i = 0; i < CHECKS; i++)
             {
                 assertFalse(ReadPermission.isDenied(file));
             }
@@ -52,7 +52,7 @@ class ReadPermissionTest
         }
     }
 
-    private static void comeAndGo(final Path file)
+    private static void createAndDelete(final Path file)
     {
         try
         {

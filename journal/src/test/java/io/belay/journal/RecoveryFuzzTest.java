@@ -47,10 +47,10 @@ class RecoveryFuzzTest
     {
         for (final boolean isRetired : new boolean[]{false, true})
         {
-            for (final boolean isInOrder : new boolean[]{false, true})
+            for (final boolean isCleanStop : new boolean[]{false, true})
             {
-                final Path place = directory.resolve("retired-" + isRetired + "-in-order-" + isInOrder);
-                images.add(FuzzImage.write(place, mode(), isRetired, isInOrder));
+                final Path place = directory.resolve("retired-" + isRetired + "-in-order-" + isCleanStop);
+                images.add(FuzzImage.write(place, mode(), isRetired, isCleanStop));
             }
         }
     }
@@ -78,7 +78,7 @@ class RecoveryFuzzTest
         {
             final FuzzImage image = images.get(random.nextInt(images.size()));
             final Path copy = image.copy(nextCopy());
-            final String what = JournalCorruptor.to(copy, random);
+            final String what = JournalCorruptor.corrupt(copy, random);
             try
             {
                 return assertTimeoutPreemptively(OPENED_WITHIN, () -> isRefused(image, copy, random), what);
@@ -115,12 +115,12 @@ class RecoveryFuzzTest
             FuzzImage.checkHeap(() -> open(root, checkedBytes), journal ->
             {
                 checkContent(journal, image, intactEntries);
-                checkGoesOn(journal);
+                checkAppends(journal);
             });
         }
         catch (final JournalException ex)
         {
-            FuzzImage.checkWords(ex, root);
+            FuzzImage.checkMessage(ex, root);
             final boolean isOfLock = Files.isDirectory(root.resolve(JournalPaths.LOCK)); // No entry is missing then.
             assertTrue(isOfLock || 0 != verified, () -> "verify found nothing, but: " + ex.getMessage());
 
@@ -149,7 +149,7 @@ class RecoveryFuzzTest
         assertNull(intactEntries.proofOf(last + 1, file), () -> "opened up to sequence " + last);
     }
 
-    private static void checkGoesOn(final ChronicleJournal journal)
+    private static void checkAppends(final ChronicleJournal journal)
     {
         final long last = journal.durableSequence();
         Journals.append(journal, new Frames(), 3, 100);

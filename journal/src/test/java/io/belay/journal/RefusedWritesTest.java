@@ -140,7 +140,7 @@ class RefusedWritesTest
         journal.sync();
     }
 
-    private static void keepHouse(final ChronicleJournal journal)
+    private static void runHousekeeping(final ChronicleJournal journal)
     {
         while (0 < journal.housekeeping().doWork())
         {
@@ -157,28 +157,29 @@ class RefusedWritesTest
         {
             fill(journal, 4);
             disk.refuse(call, name, words);
-            keepHouse(journal);
+            runHousekeeping(journal);
             final String refusal = journal.refusal();
             assertTrue(refusal.contains(words), refusal);
-            assertFalse(refusal.contains("its disk: " + words), () -> "says not what waits: " + refusal);
+            assertFalse(refusal.contains("its disk: " + words),
+                () -> "the message does not name the failed operation: " + refusal);
             assertNull(journal.failure());
 
             final int refusedCount = disk.refusedCount;
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(refusedCount, disk.refusedCount, "it waits before it tries again");
             nowMs += 20 * IoRetry.WAIT_MS;
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(disk.refusedCount > refusedCount);
-            assertEquals(refusal, journal.refusal(), "the same refusal says the same");
+            assertEquals(refusal, journal.refusal(), "a repeated failure has the same message");
 
             disk.refuse(null, "", "");
             nowMs += 20 * IoRetry.WAIT_MS;
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertNull(journal.refusal());
             assertTrue(journal.hasRoom());
             assertTrue(journal.firstSequence() > 1);
             fill(journal, 2);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertNotNull(journal.cycles().get(journal.cycles().size() - 2).summary());
             assertEquals(journal.appendedSequence(), Journals.readAll(journal.newReader(journal.firstSequence())));
         }
@@ -215,7 +216,7 @@ class RefusedWritesTest
         try (ChronicleJournal journal = open(WriteMode.DIRECT))
         {
             disk.refuse(Call.WRITE, "next.filling", FULL);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.hasRoom(), "the present file is almost empty");
             while (journal.hasRoom())
             {
@@ -255,7 +256,7 @@ class RefusedWritesTest
         {
             fill(journal, 2);
             disk.refuse(Call.FORCE, CycleName.SUFFIX, BROKEN);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.failure().getMessage().contains(BROKEN), journal.failure()::getMessage);
         }
     }

@@ -62,12 +62,12 @@ class RetentionByAgeTest
             }
 
             journal.sync();
-            keepHouse(journal);
+            runHousekeeping(journal);
             pass(MINUTE_MS);
         }
     }
 
-    private static void keepHouse(final ChronicleJournal journal)
+    private static void runHousekeeping(final ChronicleJournal journal)
     {
         while (0 < journal.housekeeping().doWork())
         {
@@ -79,7 +79,7 @@ class RetentionByAgeTest
 
     private static void assertKept(final boolean isKept, final ChronicleJournal journal, final String why)
     {
-        keepHouse(journal);
+        runHousekeeping(journal);
         assertEquals(isKept, 1 == journal.firstSequence(), why);
     }
 
@@ -191,7 +191,7 @@ class RetentionByAgeTest
             assertKept(true, journal, "a clock that was just started may be wrong");
             pass(11 * MINUTE_MS);
             assertKept(false, journal, "older than a day");
-            assertTrue(journal.firstSequence() <= firstOfToday, "what is some minutes old stays");
+            assertTrue(journal.firstSequence() <= firstOfToday, "recent files are kept");
         }
     }
 
@@ -202,10 +202,10 @@ class RetentionByAgeTest
         try (ChronicleJournal journal = open())
         {
             fill(journal);
-            keepHouse(journal);
+            runHousekeeping(journal);
             pass(MINUTE_MS);
             wallMs += TEN_YEARS_MS;
-            keepHouse(journal);
+            runHousekeeping(journal);
         }
 
         restartTheMachine(MINUTE_MS);

@@ -16,67 +16,51 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.WriteThroughFile;
 import org.agrona.concurrent.EpochClock;
 
-/**
- * This machine's disk, which tells before each force and can leave some of them out.
- */
+/** The real disk, with a hook before each fsync and the option to omit some fsyncs. */
 public final class RiggedDisk implements Disk
 {
-    /** Of the header page and the queue's first index, which lie before a file's first entry. */
+    /** The length of the header page and the queue's first index, which precede a file's first entry. */
     private static final int HEAD_BYTES = CycleName.INDEX_BYTES & -4096;
 
     private final KernelDisk kernel = new KernelDisk();
     private final Omission omission;
-    private final Runnable beforeForce;
+    private final Runnable beforeFsync;
 
-    private RiggedDisk(final Omission omission, final Runnable beforeForce)
+    private RiggedDisk(final Omission omission, final Runnable beforeFsync)
     {
         this.omission = omission;
-        this.beforeForce = beforeForce;
+        this.beforeFsync = beforeFsync;
     }
 
-    /** What is left out, each a step of the recipe. */
+    /** The fsyncs to omit. Durability depends on each of them. */
     public enum Omission
     {
-        /** Nothing: the recipe as it is. */
+        /** No fsync is omitted. */
         NOTHING,
-        /** All forces. */
-        EVERY_FORCE,
+        /** All fsyncs. */
+        EVERY_FSYNC,
         /** The start of each file: header page and first index. */
         FILE_START,
         /** The last bytes and the end mark of the file that a roll ends. */
         ROLLED_FILE,
-        /** The names in each directory. */
+        /** The entries of each directory. */
         DIRECTORY,
-        /** The bytes of the copy that a recovery makes of a file without an end. */
+        /** The copy that recovery makes of a file without an end mark. */
         RECOVERED_COPY
     }
 
-    /**
-     * Opens a journal on such a disk.
-     *
-     * @param config      of the journal.
-     * @param clock       wall clock.
-     * @param listener    to tell.
-     * @param omission    what is left out.
-     * @param beforeForce is run before each force, also before one that is left out, on the thread that forces.
-     * @return the open journal.
-     */
+    /** Opens a journal on this disk. The hook runs on the calling thread before each fsync, even an omitted one. */
     public static ChronicleJournal open(
         final JournalConfig config,
         final EpochClock clock,
         final JournalListener listener,
         final Omission omission,
-        final Runnable beforeForce)
+        final Runnable beforeFsync)
     {
-        return ChronicleJournal.open(config, clock, listener, new RiggedDisk(omission, beforeForce));
+        return ChronicleJournal.open(config, clock, listener, new RiggedDisk(omission, beforeFsync));
     }
 
-    /**
-     * What an entry takes in a cycle file.
-     *
-     * @param length of the entry.
-     * @return bytes.
-     */
+    /** Returns the number of bytes that an entry of this length occupies in a cycle file. */
     public static int bytesInCycle(final int length)
     {
         return Integer.BYTES + Envelope.alignedLength(length);
@@ -86,40 +70,40 @@ public final class RiggedDisk implements Disk
     public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
     {
-        beforeForce.run();
-        if (Omission.EVERY_FORCE == omission || (Omission.ROLLED_FILE == omission && isRolled(file)))
+        beforeFsync.run();
+        if (Omission.EVERY_FSYNC == omission || (Omission.ROLLED_FILE == omission && isRolled(file)))
         {
             return;
         }
 
-        final int left = Omission.FILE_START == omission && 0 == offset ? Math.min(length - 1, HEAD_BYTES) : 0;
-        kernel.fsyncRange(file, map, offset + left, length - left);
+        final int omittedBytes = Omission.FILE_START == omission && 0 == offset ? Math.min(length - 1, HEAD_BYTES) : 0;
+        kernel.fsyncRange(file, map, offset + omittedBytes, length - omittedBytes);
     }
 
     @Override
     public void writeThrough(final WriteThroughFile file, final ByteBuffer bytes, final long offset) throws IOException
     {
-        beforeForce.run();
+        beforeFsync.run();
         final int length = bytes.limit();
-        final int left = Omission.EVERY_FORCE == omission ||
+        final int omittedBytes = Omission.EVERY_FSYNC == omission ||
             (Omission.ROLLED_FILE == omission && isRolled(file.path())) ? length :
             Omission.FILE_START == omission && 0 == offset ? Math.min(length, HEAD_BYTES) : 0;
-        if (left > 0)
+        if (omittedBytes > 0)
         {
-            // It gets as far as the page cache.
+            // These bytes only reach the page cache.
             try (FileChannel channel = FileChannel.open(file.path(), StandardOpenOption.WRITE))
             {
-                kernel.write(file.path(), channel, bytes.limit(left), offset);
+                kernel.write(file.path(), channel, bytes.limit(omittedBytes), offset);
             }
         }
 
-        if (left < length)
+        if (omittedBytes < length)
         {
-            kernel.writeThrough(file, bytes.limit(length), offset + left);
+            kernel.writeThrough(file, bytes.limit(length), offset + omittedBytes);
         }
     }
 
-    /** Whether a later file is there: names of cycles rise. */
+    /** Returns whether a later cycle file exists. */
     private boolean isRolled(final Path file) throws IOException
     {
         final List<Path> files = JournalPaths.cycleFilesIn(file.toAbsolutePath().getParent());
@@ -130,7 +114,7 @@ public final class RiggedDisk implements Disk
     @Override
     public void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
-        beforeForce.run();
+        beforeFsync.run();
         if (!isOmitted(file))
         {
             kernel.fsyncFile(file, channel);
@@ -142,8 +126,8 @@ public final class RiggedDisk implements Disk
         return switch (omission)
         {
             case NOTHING, FILE_START, DIRECTORY -> false;
-            case EVERY_FORCE -> true;
-            // What is sealed was ended by a roll.
+            case EVERY_FSYNC -> true;
+            // A whole cycle file is fsynced when it is sealed, after a roll.
             case ROLLED_FILE -> CycleName.parse(file, CycleName.SUFFIX) >= 0;
             case RECOVERED_COPY -> String.valueOf(file).endsWith(".recovering");
         };
@@ -152,8 +136,8 @@ public final class RiggedDisk implements Disk
     @Override
     public void fsyncDirectory(final Path directory) throws IOException
     {
-        beforeForce.run();
-        if (Omission.EVERY_FORCE != omission && Omission.DIRECTORY != omission)
+        beforeFsync.run();
+        if (Omission.EVERY_FSYNC != omission && Omission.DIRECTORY != omission)
         {
             kernel.fsyncDirectory(directory);
         }

@@ -50,7 +50,7 @@ class SealingTest
         return ChronicleJournal.open(journals.small(directory).withRetention(retentionBytes, 0), () -> nowMs);
     }
 
-    private static void keepHouse(final ChronicleJournal journal)
+    private static void runHousekeeping(final ChronicleJournal journal)
     {
         while (0 < journal.housekeeping().doWork())
         {
@@ -75,7 +75,7 @@ class SealingTest
         try (ChronicleJournal journal = open(0))
         {
             fill(journal, frames, 3);
-            keepHouse(journal);
+            runHousekeeping(journal);
 
             return journal.cycles().get(0).path();
         }
@@ -87,12 +87,12 @@ class SealingTest
         try (ChronicleJournal journal = open(0))
         {
             Journals.append(journal, frames, 1000, 800);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.cycles().size() > 2);
             assertNull(journal.cycles().get(0).summary());
 
             journal.sync();
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(1, journal.cycles().stream().filter(cycle -> null == cycle.summary()).count());
         }
     }
@@ -109,11 +109,11 @@ class SealingTest
             }
 
             assertEquals(journal.cycles().get(1).firstSequence() - 1, journal.durableSequence());
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertNull(journal.cycles().get(0).summary(), "a summary says that the next file is there");
 
             journal.sync();
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(null != journal.cycles().get(0).summary());
         }
     }
@@ -131,7 +131,7 @@ class SealingTest
             }
 
             journal.sync();
-            keepHouse(journal);
+            runHousekeeping(journal);
 
             final CycleSummary first = journal.cycles().get(0).summary();
             final CycleSummary second = journal.cycles().get(1).summary();
@@ -168,7 +168,7 @@ class SealingTest
             journal.append(frames.buffer(), 0, frames.epochStart(OTHER, 9 << 16, 4, 3));
             journal.append(frames.buffer(), 0, frames.superseded(OTHER, 3, 2));
             fill(journal, frames, 2);
-            keepHouse(journal);
+            runHousekeeping(journal);
             expected.addAll(state(journal));
         }
 
@@ -283,7 +283,7 @@ class SealingTest
                     Integer.MAX_VALUE)).getMessage();
             assertTrue(
                 message.startsWith(path + " has an unexpected end of file (truncated while being read) at offset "), message);
-            assertTrue(reader.nextSequence() > 100, "what is still there was not read");
+            assertTrue(reader.nextSequence() > 100, "the remaining entries were not read");
         }
     }
 
@@ -315,9 +315,9 @@ class SealingTest
                 journal.housekeeping().doWork(); // Only then are the first files deleted.
             }
 
-            disk.beforeForce(() -> openAfterCut(disk, root, cuts[0]++, last));
-            keepHouse(journal);
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> openAfterCut(disk, root, cuts[0]++, last));
+            runHousekeeping(journal);
+            disk.beforeFsync(() -> { });
             assertNull(journal.failure(), "an image could not be opened");
             assertTrue(journal.firstSequence() > 1);
             assertTrue(cuts[0] > 8);
@@ -350,14 +350,14 @@ class SealingTest
         {
             Files.createDirectories(directory.resolve(JournalPaths.RETAINED_FROM).resolve("in the way"));
             fill(journal, frames, 6);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(1, journal.firstSequence());
             assertNull(journal.failure());
 
             Files.delete(directory.resolve(JournalPaths.RETAINED_FROM).resolve("in the way"));
             Files.delete(directory.resolve(JournalPaths.RETAINED_FROM));
             nowMs += IoRetry.WAIT_MS;
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.firstSequence() > 1);
         }
     }
@@ -368,7 +368,7 @@ class SealingTest
         try (ChronicleJournal journal = open(0))
         {
             fill(journal, frames, 4);
-            keepHouse(journal);
+            runHousekeeping(journal);
             final long last = journal.appendedSequence();
             for (long position = 1; position <= last; position += 7)
             {
@@ -396,7 +396,7 @@ class SealingTest
             }
 
             journal.sync();
-            keepHouse(journal);
+            runHousekeeping(journal);
             for (long position = 1; position <= journal.markets().get(Frames.MARKET).lastPosition(); position += 11)
             {
                 assertTrue(
@@ -435,7 +435,7 @@ class SealingTest
             {
                 assertEquals(1, behind.poll((sequence, buffer, offset, length) -> true, 1));
                 fill(journal, frames, 8);
-                keepHouse(journal);
+                runHousekeeping(journal);
                 final long first = journal.firstSequence();
 
                 assertThrows(EntryRetiredException.class, () -> readOn(behind));
@@ -460,7 +460,7 @@ class SealingTest
         {
             assertEquals(0, behind.poll((sequence, buffer, offset, length) -> true, 1));
             fill(journal, frames, 6);
-            keepHouse(journal);
+            runHousekeeping(journal);
 
             first = journal.firstSequence();
             assertTrue(first > 1);
@@ -488,11 +488,11 @@ class SealingTest
         {
             journal.retainFrom(1);
             fill(journal, frames, 4);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(1, journal.firstSequence());
 
             journal.retainFrom(Long.MAX_VALUE);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(2, journal.cycles().size());
         }
     }
@@ -507,18 +507,18 @@ class SealingTest
             snapshots.holdFrom(Long.MAX_VALUE);
             journal.retainFrom(Long.MAX_VALUE);
             fill(journal, frames, 4);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(1, journal.firstSequence());
 
             final long second = journal.cycles().get(1).firstSequence();
             snapshots.holdFrom(second);
             reader.close();
             reader.holdFrom(1);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(second, journal.firstSequence());
 
             snapshots.holdFrom(Long.MAX_VALUE);
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(2, journal.cycles().size());
         }
     }
@@ -531,23 +531,23 @@ class SealingTest
         {
             journal.retainFrom(1);
             fill(journal, frames, 6);
-            keepHouse(journal);
+            runHousekeeping(journal);
             final long all = journal.heldBytes(1);
             final EntryHolder reader = journal.newHolder("reader", all / 2);
             reader.holdFrom(1);
             journal.newHolder("none", 0).holdFrom(1);
             journal.retainFrom(Long.MAX_VALUE);
-            keepHouse(journal);
+            runHousekeeping(journal);
             final long kept = journal.heldBytes(1);
             assertTrue(kept > all / 5 && kept <= all / 2, () -> kept + " bytes of " + all);
             assertTrue(journal.firstSequence() > 1, "the oldest are gone");
             assertEquals(0, journal.heldBytes(Long.MAX_VALUE));
 
             reader.holdFrom(journal.cycles().get(1).firstSequence());
-            keepHouse(journal);
-            assertTrue(journal.heldBytes(1) < kept, "what is needed no more is gone, too");
+            runHousekeeping(journal);
+            assertTrue(journal.heldBytes(1) < kept, "files that are no longer needed are deleted");
             reader.close();
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(0, journal.heldBytes(1));
             assertEquals(2, journal.cycles().size());
         }
@@ -559,7 +559,7 @@ class SealingTest
         try (ChronicleJournal journal = open(1 << 20))
         {
             fill(journal, frames, 6);
-            keepHouse(journal);
+            runHousekeeping(journal);
         }
 
         for (final Path path : JournalFiles.open(directory).paths())
@@ -583,7 +583,7 @@ class SealingTest
                 channel.write(ByteBuffer.allocate(WriteMode.DIRECT == mode() ? 256 << 10 : 8), 0);
             }
 
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.failure().getMessage().contains("a wrong cycle header at offset"),
                 journal.failure().getMessage());
         }
@@ -597,7 +597,7 @@ class SealingTest
             fill(journal, frames, 2);
             final Path summary = CycleName.summary(journal.cycles().get(0).path());
             Files.createDirectories(summary.resolve("in the way"));
-            keepHouse(journal);
+            runHousekeeping(journal);
             final String message = journal.refusal();
             assertTrue(message.contains("the summary of " + journal.cycles().get(0).path()), message);
             assertTrue(message.contains("cannot be written"), message);
@@ -606,7 +606,7 @@ class SealingTest
             Files.delete(summary.resolve("in the way"));
             Files.delete(summary);
             nowMs += IoRetry.WAIT_MS;
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertNull(journal.refusal());
             assertNotNull(journal.cycles().get(0).summary());
         }
@@ -635,7 +635,7 @@ class SealingTest
         try (ChronicleJournal journal = open(0))
         {
             assertNull(journal.cycles().get(0).summary());
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertEquals(1, journal.cycles().get(0).summary().firstSequence());
         }
     }
@@ -643,40 +643,40 @@ class SealingTest
     @Test
     void shouldNotifyListener()
     {
-        final List<String> told = new ArrayList<>();
+        final List<String> events = new ArrayList<>();
         final JournalListener listener = new JournalListener()
         {
             @Override
             public void onSync(final long durableSequence, final long durationNs)
             {
                 assertTrue(durationNs > 0);
-                told.add("sync " + durableSequence);
+                events.add("sync " + durableSequence);
             }
 
             @Override
             public void onRoll(final int cycle, final long durationNs, final boolean wasReady)
             {
-                told.add("roll " + wasReady);
+                events.add("roll " + wasReady);
             }
 
             @Override
             public void onSealed(final CycleSummary summary)
             {
-                told.add("sealed " + summary.firstSequence());
+                events.add("sealed " + summary.firstSequence());
             }
         };
 
         try (ChronicleJournal journal = ChronicleJournal.open(journals.small(directory), () -> nowMs, listener))
         {
-            keepHouse(journal);
+            runHousekeeping(journal);
             assertTrue(journal.isNextCycleReady());
             fill(journal, frames, 1);
             fill(journal, frames, 1);
-            keepHouse(journal);
+            runHousekeeping(journal);
         }
 
         assertEquals(List.of("roll true", "sync ", "roll false", "sync ", "sealed 1", "sealed "),
-            told.stream().map(line -> line.startsWith("sealed 1") ? "sealed 1" :
-                line.replaceAll("(sync|sealed) \\d+", "$1 ")).toList(), () -> "" + told);
+            events.stream().map(line -> line.startsWith("sealed 1") ? "sealed 1" :
+                line.replaceAll("(sync|sealed) \\d+", "$1 ")).toList(), () -> "" + events);
     }
 }

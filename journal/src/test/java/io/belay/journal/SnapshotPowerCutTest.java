@@ -23,14 +23,14 @@ class SnapshotPowerCutTest
     private static final long MARKET_ID = SnapshotRig.MARKET_ID;
     private static final byte[] FIRST = SnapshotRig.random(1, 30_000);
     private static final byte[] SECOND = SnapshotRig.random(2, 9 << 20); // More than is written between two fsyncs.
-    private static final int CUTS_PER_FORCE = 4;
+    private static final int CUTS_PER_FSYNC = 4;
 
     @TempDir
     private Path directory;
     private final long seed = Long.getLong("belay.test.seed", 1);
     private final Random random = new Random(seed);
     private final List<Path> images = new ArrayList<>();
-    private int forces;
+    private int fsyncs;
 
     @BeforeEach
     void tellTheSeed()
@@ -42,9 +42,9 @@ class SnapshotPowerCutTest
     {
         try
         {
-            for (int i = 0; i < CUTS_PER_FORCE; i++)
+            for (int i = 0; i < CUTS_PER_FSYNC; i++)
             {
-                final Path image = directory.resolve("image-" + forces + '-' + i).resolve("snapshots");
+                final Path image = directory.resolve("image-" + fsyncs + '-' + i).resolve("snapshots");
                 rig.disk.cut(rig.directory, image, 0 == i ? null : random, 0.3);
                 images.add(image);
             }
@@ -54,7 +54,7 @@ class SnapshotPowerCutTest
             throw new IllegalStateException(ex);
         }
 
-        forces++;
+        fsyncs++;
     }
 
     @Test
@@ -62,12 +62,12 @@ class SnapshotPowerCutTest
     {
         final SnapshotRig rig = new SnapshotRig(directory.resolve("snapshots"));
         final StoredSnapshot first = rig.store(10, FIRST);
-        rig.disk.beforeForce(() -> cut(rig));
+        rig.disk.beforeFsync(() -> cut(rig));
         final StoredSnapshot second = rig.store(20, SECOND);
-        rig.disk.beforeForce(() -> { });
+        rig.disk.beforeFsync(() -> { });
         cut(rig);
 
-        assertTrue(forces >= 5, "forces: " + forces);
+        assertTrue(fsyncs >= 5, "forces: " + fsyncs);
         int secondCount = 0;
         for (final Path image : images)
         {
@@ -86,7 +86,7 @@ class SnapshotPowerCutTest
         }
 
         // The new snapshot is in every image from after the commit, and in few from before it.
-        assertTrue(secondCount >= CUTS_PER_FORCE && secondCount <= 2 * CUTS_PER_FORCE, "new ones: " + secondCount);
+        assertTrue(secondCount >= CUTS_PER_FSYNC && secondCount <= 2 * CUTS_PER_FSYNC, "new ones: " + secondCount);
     }
 
     @Test
@@ -94,11 +94,11 @@ class SnapshotPowerCutTest
     {
         final SnapshotRig other = new SnapshotRig(directory.resolve("other"));
         final StoredSnapshot source = other.store(20, SECOND);
-        final byte[] whole = other.whole(source);
+        final byte[] whole = other.fileBytes(source);
         final SnapshotRig rig = new SnapshotRig(directory.resolve("snapshots"));
-        rig.disk.beforeForce(() -> cut(rig));
+        rig.disk.beforeFsync(() -> cut(rig));
         complete(rig, rig.store.receive(MARKET_ID, source.headSha256(), source.headLength(), source.totalLength()), whole);
-        rig.disk.beforeForce(() -> { });
+        rig.disk.beforeFsync(() -> { });
         cut(rig);
 
         int refused = 0;
@@ -106,7 +106,7 @@ class SnapshotPowerCutTest
         {
             final SnapshotRig left = new SnapshotRig(image);
             assertEquals(List.of(), left.errors, image::toString);
-            if (left.store.list(MARKET_ID).isEmpty() && !goOn(left, source, whole))
+            if (left.store.list(MARKET_ID).isEmpty() && !tryResume(left, source, whole))
             {
                 refused++;
                 complete(left, left.store.receive(
@@ -122,7 +122,7 @@ class SnapshotPowerCutTest
     }
 
     /** Resumes the transfer, and returns whether it could be completed. Otherwise the partial file is dropped. */
-    private static boolean goOn(final SnapshotRig rig, final StoredSnapshot source, final byte[] whole)
+    private static boolean tryResume(final SnapshotRig rig, final StoredSnapshot source, final byte[] whole)
     {
         final SnapshotReceipt receipt = rig.store.resume(MARKET_ID);
         if (null == receipt)

@@ -33,7 +33,7 @@ class SnapshotReceiptTest
     {
         final SnapshotRig other = new SnapshotRig(directory.resolve("other"));
         source = other.store(1042, BYTES);
-        whole = other.whole(source);
+        whole = other.fileBytes(source);
         rig = new SnapshotRig(directory.resolve("snapshots"));
     }
 
@@ -165,7 +165,7 @@ class SnapshotReceiptTest
             final StoredSnapshot stored = receipt.commit();
 
             assertEquals(source.headSha256(), stored.headSha256());
-            assertArrayEquals(whole, rig.whole(stored));
+            assertArrayEquals(whole, rig.fileBytes(stored));
             assertArrayEquals(BYTES, rig.bytes(stored));
             assertNull(rig.store.resume(MARKET_ID));
         }
@@ -196,7 +196,7 @@ class SnapshotReceiptTest
 
     private Path part()
     {
-        return rig.folder().resolve(
+        return rig.marketDirectory().resolve(
             source.headSha256().hex() + '-' + source.headLength() + '-' + source.totalLength() + ".part");
     }
 
@@ -209,7 +209,7 @@ class SnapshotReceiptTest
         Files.move(part(), part().resolveSibling("abc.part"));
         assertNull(rig.store.resume(MARKET_ID));
         receive().close();
-        assertEquals(List.of(part()), Arrays.asList(rig.folder().toFile().listFiles()).stream()
+        assertEquals(List.of(part()), Arrays.asList(rig.marketDirectory().toFile().listFiles()).stream()
             .map((file) -> file.toPath()).toList());
     }
 
@@ -228,9 +228,9 @@ class SnapshotReceiptTest
     {
         final SnapshotReceipt receipt = receive();
         append(receipt, whole.length, 60_000);
-        rig.disk.refuseForce(true);
+        rig.disk.failFsyncs(true);
         assertRefused(SnapshotException.Reason.FAILED, receipt::commit);
-        rig.disk.refuseForce(false);
+        rig.disk.failFsyncs(false);
         receipt.close();
 
         assertNull(rig.store.resume(MARKET_ID));

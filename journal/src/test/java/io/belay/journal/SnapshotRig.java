@@ -9,9 +9,7 @@ import java.util.Random;
 import io.belay.sbe.wal.Alone;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * A store of snapshots on a disk that can refuse and be cut, and what to put into it.
- */
+/** A snapshot store on a {@link StableDisk}, and sample snapshots for it. */
 final class SnapshotRig
 {
     static final long MARKET_ID = 0x0123_4567_89AB_CDEFL;
@@ -33,7 +31,7 @@ final class SnapshotRig
         store = FileSnapshotStore.open(new SnapshotConfig(directory, KEPT_COUNT, 1 << 20), disk, errors::add);
     }
 
-    Path folder()
+    Path marketDirectory()
     {
         return directory.resolve("0123456789abcdef");
     }
@@ -48,8 +46,8 @@ final class SnapshotRig
         }
     }
 
-    /** A snapshot file as another node would send it. */
-    byte[] whole(final StoredSnapshot snapshot)
+    /** Returns the complete snapshot file, as another node would send it. */
+    byte[] fileBytes(final StoredSnapshot snapshot)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[(int)snapshot.totalLength()]);
         try (SnapshotReader reader = store.open(snapshot))

@@ -21,8 +21,8 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.WriteThroughFile;
 
 /**
- * The real disk, and beside it what a power cut would leave: only pages that were forced, only names that were in a
- * directory when that was forced. It can refuse.
+ * The real disk, plus a model of what would survive a power cut: the fsynced pages, and the entries that each directory had at
+ * its last fsync. A test can also make fsyncs fail.
  */
 final class StableDisk implements Disk
 {
@@ -33,23 +33,23 @@ final class StableDisk implements Disk
     private final Map<Path, Map<String, Object>> directories = new TreeMap<>();
     private final Set<Path> allocated = new HashSet<>();
     private Write inFlight;
-    private boolean isForceRefused;
-    private Runnable beforeForce = () -> { };
+    private boolean isFsyncFailing;
+    private Runnable beforeFsync = () -> { };
     private long usableBytes = Long.MAX_VALUE;
 
-    /** Every force fails from now on, or works again. */
-    void refuseForce(final boolean refused)
+    /** Sets whether every fsync fails. */
+    void failFsyncs(final boolean isFailing)
     {
-        isForceRefused = refused;
+        isFsyncFailing = isFailing;
     }
 
-    /** Is run before each force, on the thread that forces. */
-    void beforeForce(final Runnable hook)
+    /** Sets a hook that runs before each fsync, on the calling thread. */
+    void beforeFsync(final Runnable hook)
     {
-        beforeForce = hook;
+        beforeFsync = hook;
     }
 
-    /** What the file system claims to have left. */
+    /** Limits the free space that the file system reports. */
     void usableBytes(final long bytes)
     {
         usableBytes = bytes;
@@ -59,7 +59,7 @@ final class StableDisk implements Disk
     public synchronized void fsyncRange(
         final Path file, final MappedByteBuffer map, final int offset, final int length) throws IOException
     {
-        refuse();
+        beginFsync();
         kernel.fsyncRange(file, map, offset, length);
         final Inode inode = inode(file);
         inode.length = Files.size(file);
@@ -79,7 +79,7 @@ final class StableDisk implements Disk
         final byte[] copy = new byte[bytes.remaining()];
         bytes.duplicate().get(copy);
         inFlight = new Write(key(file.path()), copy, (int)offset);
-        refuse();
+        beginFsync();
         kernel.writeThrough(file, bytes, offset);
         inFlight = null;
         final Inode inode = inode(file.path());
@@ -93,7 +93,7 @@ final class StableDisk implements Disk
     @Override
     public synchronized void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
-        refuse();
+        beginFsync();
         kernel.fsyncFile(file, channel);
         final Inode inode = inode(file);
         inode.pages.clear();
@@ -104,15 +104,15 @@ final class StableDisk implements Disk
     @Override
     public synchronized void fsyncDirectory(final Path directory) throws IOException
     {
-        refuse();
+        beginFsync();
         kernel.fsyncDirectory(directory);
         directories.put(directory.toAbsolutePath(), names(directory));
     }
 
-    private void refuse() throws IOException
+    private void beginFsync() throws IOException
     {
-        beforeForce.run();
-        if (isForceRefused)
+        beforeFsync.run();
+        if (isFsyncFailing)
         {
             throw new IOException("Input/output error, on command");
         }
@@ -146,8 +146,8 @@ final class StableDisk implements Disk
         return Math.min(usableBytes, kernel.usableBytes(directory));
     }
 
-    /** Takes all that is in a directory now as being on the disk. */
-    void settle(final Path directory) throws IOException
+    /** Treats the current contents of a directory as fsynced. */
+    void assumeFsynced(final Path directory) throws IOException
     {
         try (Stream<Path> paths = Files.walk(directory))
         {
@@ -199,17 +199,17 @@ final class StableDisk implements Disk
         }
     }
 
-    /** Builds what a power cut leaves now when the kernel has written nothing of its own accord. */
+    /** Writes the image that a power cut would leave if only fsynced data had reached the disk. */
     synchronized void cut(final Path directory, final Path image) throws IOException
     {
         cut(directory, image, null, 0);
     }
 
     /**
-     * Builds what a power cut leaves now when the kernel has also written some pages and names that nobody forced.
+     * Writes the image that a power cut would leave if the kernel had also written back some other pages and directory entries.
      *
-     * @param random which; null for none.
-     * @param torn   share of those pages of which only some sectors were written.
+     * @param random selects them, or null for none.
+     * @param torn the share of those pages of which only some sectors were written.
      */
     synchronized void cut(final Path directory, final Path image, final Random random, final double torn)
         throws IOException
@@ -226,7 +226,7 @@ final class StableDisk implements Disk
                 !Files.exists(directory.resolve(entry.getKey()));
             if (isDeleted && null != random && random.nextBoolean())
             {
-                continue; // Of several deletions any may be on the disk.
+                continue; // Deletions can reach the disk in any order.
             }
 
             if (entry.getValue() instanceof Path)
@@ -258,7 +258,7 @@ final class StableDisk implements Disk
         final Object key, final Path now, final Path target, final Random random, final double torn)
         throws IOException
     {
-        final Inode forced = inodes.getOrDefault(key, new Inode());
+        final Inode fsynced = inodes.getOrDefault(key, new Inode());
         final Inode current = new Inode();
         if (null != random && null != now)
         {
@@ -267,14 +267,14 @@ final class StableDisk implements Disk
 
         try (FileChannel channel = FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE))
         {
-            for (final Map.Entry<Integer, byte[]> page : forced.pages.entrySet())
+            for (final Map.Entry<Integer, byte[]> page : fsynced.pages.entrySet())
             {
                 channel.write(ByteBuffer.wrap(page.getValue()), (long)page.getKey() * PAGE);
             }
 
             for (final Map.Entry<Integer, byte[]> page : current.pages.entrySet())
             {
-                final byte[] old = forced.pages.get(page.getKey());
+                final byte[] old = fsynced.pages.get(page.getKey());
                 if (!Arrays.equals(old, page.getValue()) && random.nextBoolean())
                 {
                     channel.write(
@@ -284,10 +284,10 @@ final class StableDisk implements Disk
 
             if (null != random && null != inFlight && inFlight.key.equals(key))
             {
-                tearInFlight(channel, forced, random);
+                tearInFlight(channel, fsynced, random);
             }
 
-            final long length = Math.max(forced.length, current.length);
+            final long length = Math.max(fsynced.length, current.length);
             if (channel.size() < length)
             {
                 channel.write(ByteBuffer.allocate(1), length - 1);

@@ -137,7 +137,7 @@ class StoredBatchTest
             journal.allowStoredBatches(isAllowed);
             while (journal.cycles().size() < 3)
             {
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
                 journal.appendBatch(frames.batch(journal.appendedSequence() + 1, 100, 101, !isAllowed));
             }
 
@@ -157,7 +157,7 @@ class StoredBatchTest
             appendBatch(journal);
             assertEquals(List.of(1L), formats(journal));
 
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
             appendBatch(journal);
             assertEquals(List.of(1L, 2L), formats(journal));
         }
@@ -170,7 +170,7 @@ class StoredBatchTest
         {
             for (int i = 0; i < 10; i++)
             {
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
                 journal.allowStoredBatches(1 == i % 2);
                 appendBatch(journal);
             }
@@ -193,7 +193,7 @@ class StoredBatchTest
             {
                 journal.appendBatch(frames.batch(journal.appendedSequence() + 1, COUNT, 2000, true));
                 journal.sync();
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
             }
 
             assertEquals(config.cycleBytes(), journal.heldBytes(1));
@@ -202,7 +202,7 @@ class StoredBatchTest
         try (ChronicleJournal journal = ChronicleJournal.open(config, SystemEpochClock.INSTANCE))
         {
             appendBatch(journal); // After a restart, retention waits until another file is sealed.
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
             assertEquals(COUNT + 1, journal.firstSequence());
         }
     }
@@ -236,7 +236,7 @@ class StoredBatchTest
             {
                 Journals.appendMixed(journal, frames, 100, 301 + i);
                 journal.sync();
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
             }
 
             assertNotNull(journal.cycles().get(2).summary());
@@ -274,7 +274,7 @@ class StoredBatchTest
     {
         final ChronicleJournal journal = open();
         journal.allowStoredBatches(true);
-        Journals.keepHouse(journal);
+        Journals.runHousekeeping(journal);
         journal.appendBatch(frames.batch(1, 1, 100, true));
         appendBatch(journal);
 

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import io.belay.journal.cycle.CycleMap;
 
 /**
- * Reads a trace of a writer's system calls and checks, at each acknowledgement, that the kernel had been asked before
- * for every byte up to it, in every file, and for the names of the files.
+ * Reads a writer's system call trace. At each acknowledgement, checks that every byte up to the acknowledged entry has been
+ * fsynced, as have the directory entries of the files.
  */
 final class TraceReader
 {
@@ -40,11 +40,11 @@ final class TraceReader
     private final Map<String, String> names = new HashMap<>();
     private final Set<String> synchronous = new HashSet<>();
     private final Map<Long, Mapping> mappings = new HashMap<>();
-    private final Map<String, Covered> covered = new HashMap<>();
-    private final Map<String, Boolean> named = new HashMap<>();
+    private final Map<String, FsyncedPages> fsyncedPages = new HashMap<>();
+    private final Map<String, Boolean> isNameFsynced = new HashMap<>();
     private final int trailer;
 
-    /** Files for direct writes are zeros before: there nothing behind an entry has to be written with it. */
+    /** Files for direct writes are zeroed in advance, so in that mode no trailer has to be written after an entry. */
     TraceReader(final List<Path> files, final WriteMode mode) throws IOException
     {
         trailer = WriteMode.DIRECT == mode ? 0 : CycleMap.TRAILER;
@@ -66,7 +66,7 @@ final class TraceReader
         }
     }
 
-    /** Checks each acknowledgement of the trace and answers how many there were. */
+    /** Checks each acknowledgement in the trace, and returns their number. */
     int read(final Path trace) throws IOException
     {
         int acknowledgements = 0;
@@ -93,7 +93,7 @@ final class TraceReader
         final Matcher mapped = MAP.matcher(line);
         final Matcher unmapped = UNMAP.matcher(line);
         final Matcher synced = SYNC.matcher(line);
-        final Matcher forced = FSYNC.matcher(line);
+        final Matcher fsynced = FSYNC.matcher(line);
         final Matcher renamed = RENAME.matcher(line);
         final Matcher written = WRITE.matcher(line);
         if (opened.find())
@@ -123,23 +123,23 @@ final class TraceReader
         {
             final long address = Long.decode(synced.group(1));
             mappings.values().stream().filter(mapping -> mapping.holds(address)).forEach(mapping ->
-                coveredOf(mapping.path).add(
+                fsyncedPagesOf(mapping.path).add(
                     mapping.offset + address - mapping.address, Long.parseLong(synced.group(2))));
         }
-        else if (forced.find() && names.getOrDefault(forced.group(1), "").endsWith("journal/queue"))
+        else if (fsynced.find() && names.getOrDefault(fsynced.group(1), "").endsWith("journal/queue"))
         {
-            named.replaceAll((name, isForced) -> true);
+            isNameFsynced.replaceAll((name, wasFsynced) -> true);
         }
         else if (written.find() && synchronous.contains(written.group(1)))
         {
-            coveredOf(names.get(written.group(1)))
+            fsyncedPagesOf(names.get(written.group(1)))
                 .add(Long.parseLong(written.group(3)), Long.parseLong(written.group(2)));
         }
         else if (renamed.find())
         {
-            // Who has it open goes on writing there.
+            // Open descriptors now refer to the new name.
             names.replaceAll((file, name) -> name.equals(renamed.group(1)) ? renamed.group(2) : name);
-            named.put(nameOf(renamed.group(2)), false);
+            isNameFsynced.put(nameOf(renamed.group(2)), false);
         }
     }
 
@@ -150,17 +150,17 @@ final class TraceReader
             final List<Integer> offsets = ends.get(path);
             final int last = (int)Math.min(offsets.size(), sequence - first + 1);
             final int end = offsets.get(last - 1) + trailer;
-            final long contiguous = coveredOf(path.toString()).contiguous();
+            final long contiguous = fsyncedPagesOf(path.toString()).contiguous();
             assertTrue(contiguous >= end, () -> "acknowledged " + sequence + ", but of " + path + " only " +
                 contiguous + " of " + end + " bytes were synced");
-            assertTrue(named.getOrDefault(nameOf(path.toString()), false), () -> "acknowledged " + sequence +
+            assertTrue(isNameFsynced.getOrDefault(nameOf(path.toString()), false), () -> "acknowledged " + sequence +
                 ", but the name of " + path + " was not synced");
         });
     }
 
-    private Covered coveredOf(final String path)
+    private FsyncedPages fsyncedPagesOf(final String path)
     {
-        return covered.computeIfAbsent(nameOf(path), name -> new Covered());
+        return fsyncedPages.computeIfAbsent(nameOf(path), name -> new FsyncedPages());
     }
 
     private static String nameOf(final String path)
@@ -168,7 +168,7 @@ final class TraceReader
         return String.valueOf(Path.of(path).getFileName());
     }
 
-    /** Puts calls that another thread interrupted together again. */
+    /** Joins the two lines of each call that was interleaved with another thread's calls. */
     private static List<String> joined(final Path trace) throws IOException
     {
         final Map<String, String> unfinished = new HashMap<>();
@@ -204,8 +204,8 @@ final class TraceReader
         }
     }
 
-    /** Which pages of a file were synced. */
-    private static final class Covered
+    /** The fsynced pages of a file. */
+    private static final class FsyncedPages
     {
         private final BitSet pages = new BitSet();
 

@@ -11,10 +11,10 @@ import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What {@code belay verify} finds in a journal.
+ * The result of the checks of {@code belay verify}.
  *
- * @param exitCode  as the command's.
- * @param tailBytes after the last valid entry.
+ * @param exitCode the command's exit status.
+ * @param tailBytes the number of bytes after the last valid entry.
  */
 public record Verification(int exitCode, long tailBytes)
 {

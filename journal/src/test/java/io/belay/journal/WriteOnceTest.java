@@ -67,7 +67,7 @@ class WriteOnceTest
         try (ChronicleJournal journal = open(CYCLE_BYTES))
         {
             append(journal, 7, 500_000);
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
 
             assertTrue(journal.isNextCycleReady());
             assertTrue(disk.zeroBytes >= CYCLE_BYTES);
@@ -98,7 +98,7 @@ class WriteOnceTest
             while (journal.cycles().size() < 2)
             {
                 Journals.append(journal, frames, 1, 40_000);
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
                 journal.sync();
             }
 
@@ -117,7 +117,7 @@ class WriteOnceTest
             {
                 readBefore = null == journal.cycles().get(0).summary() ? bytesRead() : readBefore; // Excludes class loading.
                 append(journal, 1, 700_001);
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
             }
 
             final long read = bytesRead() - readBefore;
@@ -135,7 +135,7 @@ class WriteOnceTest
             for (final int megabytes : new int[]{1, 10, 2})
             {
                 append(journal, megabytes, 1_000_000);
-                Journals.keepHouse(journal);
+                Journals.runHousekeeping(journal);
             }
 
             assertSealed(journal);
@@ -151,9 +151,9 @@ class WriteOnceTest
             final int overhead = RiggedDisk.bytesInCycle(Entry.FRAME_BYTES_OFFSET);
             append(journal, 3, (1 << 20) - overhead);
             append(journal, 1, (1 << 19) - overhead - file.cursor().offset() + distance);
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
             append(journal, 1, 1 << 20);
-            Journals.keepHouse(journal);
+            Journals.runHousekeeping(journal);
 
             assertEquals((7 << 19) + distance + CycleMap.TRAILER, journal.cycles().get(0).summary().bytesLength());
             assertSealed(journal);

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/**
- * A process that appends without end. After each sync it writes the durable sequence into a mapped file.
- */
+/** A process that appends to a journal. After each fsync it writes the durable sequence into a mapped file. */
 public final class WriterMain
 {
     private WriterMain()
@@ -46,7 +44,7 @@ public final class WriterMain
                 acknowledged.putLong(0, journal.durableSequence());
                 if (isTraced && Files.exists(Path.of("acked-" + journal.durableSequence())))
                 {
-                    throw new IllegalStateException("only asked so that a trace of system calls shows the moment");
+                    throw new IllegalStateException("this file must not exist: the lookup only marks the trace");
                 }
 
                 if (0 == batch % 3)

@@ -23,15 +23,15 @@ final class WriterProcess
     {
     }
 
-    /** A writer of a journal, behind another program when one is named. */
+    /** Builds the writer's command line. {@code wrapper} is an optional program to run it under, such as strace. */
     static ProcessBuilder of(
         final WriteMode mode,
         final Path journal,
         final Path acknowledged,
         final long batches,
-        final String... before)
+        final String... wrapper)
     {
-        final List<String> command = new ArrayList<>(List.of(before));
+        final List<String> command = new ArrayList<>(List.of(wrapper));
         command.addAll(Jvm.small(WriterMain.class, journal.toString(), acknowledged.toString(), "" + batches, mode.name()));
 
         return new ProcessBuilder(command).redirectErrorStream(true);
@@ -50,7 +50,7 @@ final class WriterProcess
         assertEquals("READY", line);
     }
 
-    /** The last sequence that the writer was told is durable. */
+    /** Returns the last sequence that the writer has recorded as durable. */
     static long acknowledged(final Path file) throws IOException
     {
         return Files.exists(file) && Files.size(file) == Long.BYTES ?

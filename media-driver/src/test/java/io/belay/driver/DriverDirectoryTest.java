@@ -168,7 +168,7 @@ class DriverDirectoryTest
         try (BufferedReader said = next.inputReader())
         {
             final Path last = Path.of(said.readLine());
-            assertTrue(next.waitFor(30, TimeUnit.SECONDS), "it goes on for good");
+            assertTrue(next.waitFor(30, TimeUnit.SECONDS), "the program did not exit");
             assertEquals(0, next.exitValue());
             assertFalse(Files.exists(left));
             assertFalse(Files.exists(last));

@@ -57,7 +57,7 @@ class EncryptedSocketTest
         final int port = UdpPorts.free();
         aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 10);
         socket = DatagramChannel.open().connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        datagramEncryptor = sealerOf(config);
+        datagramEncryptor = encryptorOf(config);
     }
 
     @AfterEach
@@ -66,7 +66,7 @@ class EncryptedSocketTest
         CloseHelper.closeAll(socket, aeron, driver);
     }
 
-    private DatagramEncryptor sealerOf(final LinkConfig link)
+    private DatagramEncryptor encryptorOf(final LinkConfig link)
     {
         final Keyring keyring = new SecretFile(link).read();
 
@@ -91,7 +91,7 @@ class EncryptedSocketTest
     {
         final long[] before = counts();
         socket.write(ByteBuffer.wrap(datagram));
-        Await.until("it is counted", () -> !Arrays.equals(before, counts()));
+        Await.until("the datagram is counted", () -> !Arrays.equals(before, counts()));
 
         return Stream.of(Refusal.values()).skip(Arrays.mismatch(before, counts())).findFirst().orElse(null);
     }
@@ -101,8 +101,8 @@ class EncryptedSocketTest
     {
         final LinkConfig other = SecretFiles.write(folder.resolve("other"), SecretFile.newSecret()).withCluster("prod");
 
-        assertEquals(Refusal.FOREIGN, send(next(sealerOf(other))));
-        assertEquals(Refusal.FOREIGN, send(next(sealerOf(config.withCluster("test")))));
+        assertEquals(Refusal.FOREIGN, send(next(encryptorOf(other))));
+        assertEquals(Refusal.FOREIGN, send(next(encryptorOf(config.withCluster("test")))));
         assertEquals(Refusal.PLAIN, send(new byte[64]));
         assertNull(send(next(datagramEncryptor)));
 
@@ -161,7 +161,7 @@ class EncryptedSocketTest
     {
         for (final long skew : new long[]{TWENTY_MINUTES_MS, -TWENTY_MINUTES_MS})
         {
-            final DatagramEncryptor stranger = sealerOf(config);
+            final DatagramEncryptor stranger = encryptorOf(config);
             skewMs = skew;
             assertEquals(Refusal.STALE, send(next(stranger)));
             skewMs = 0;

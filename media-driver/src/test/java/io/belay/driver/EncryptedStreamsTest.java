@@ -84,18 +84,18 @@ class EncryptedStreamsTest
 
     private static void assertRefused(final String words, final Executable start)
     {
-        final String said = assertThrows(DriverRefusedException.class, start).getMessage();
-        assertTrue(said.contains(words), said);
+        final String error = assertThrows(DriverRefusedException.class, start).getMessage();
+        assertTrue(error.contains(words), error);
     }
 
     /** Each subscription gets all messages, whole and in order. */
     private static void carry(final Publication from, final int count, final int length, final Subscription... to)
     {
-        Await.until("all are there", () -> Stream.of(to).allMatch(Subscription::isConnected));
+        Await.until("all subscriptions are connected", () -> Stream.of(to).allMatch(Subscription::isConnected));
         final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
         final int[] sent = {0};
         final int[] received = new int[to.length];
-        Await.until("all have come", () ->
+        Await.until("all messages have arrived", () ->
         {
             message.putInt(length - Integer.BYTES, sent[0]);
             while (sent[0] < count && from.offer(message) > 0)
@@ -125,10 +125,10 @@ class EncryptedStreamsTest
     void shouldRefuseSendTimestamps()
     {
         final Aeron aeron = start(config());
-        final String said = assertThrows(RegistrationException.class,
+        final String error = assertThrows(RegistrationException.class,
             () -> aeron.addPublication(UDP + endpoint() + "|channel-snd-ts-offset=reserved", 10)).getMessage();
 
-        assertTrue(said.contains("remove channel-snd-ts-offset"), said);
+        assertTrue(error.contains("remove channel-snd-ts-offset"), error);
     }
 
     @Test

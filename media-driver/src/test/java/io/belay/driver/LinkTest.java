@@ -26,7 +26,7 @@ class LinkTest
 {
     private final String secret = SecretFile.newSecret();
     private final String next = SecretFile.newSecret();
-    private final List<String> said = new ArrayList<>();
+    private final List<String> logged = new ArrayList<>();
     @TempDir
     private Path folder;
     private Path file;
@@ -38,11 +38,11 @@ class LinkTest
     {
         file = folder.resolve("secret");
         link = new Link(SecretFiles.write(file, secret));
-        link.reportTo(said::add, said::add);
+        link.reportTo(logged::add, logged::add);
         first = link.keyring();
     }
 
-    private void look(final int times)
+    private void poll(final int times)
     {
         IntStream.range(0, times).forEach((i) -> link.poll());
     }
@@ -51,44 +51,46 @@ class LinkTest
     void shouldKeepSecretsAndWarnOnceWhenFileBecomesInvalid() throws IOException
     {
         SecretFiles.write(file, "short");
-        look(5);
+        poll(5);
         Files.delete(file);
-        look(5);
+        poll(5);
 
         assertSame(first, link.keyring());
-        assertEquals(2, said.size(), said::toString);
-        assertTrue(said.get(0).contains("less than 32 bytes") && said.get(0).endsWith("keeps its previous secrets: it " + first),
-            said::toString);
-        assertTrue(said.get(1).contains("does not exist"), said::toString);
+        assertEquals(2, logged.size(), logged::toString);
+        assertTrue(logged.get(0).contains("less than 32 bytes") &&
+            logged.get(0).endsWith("keeps its previous secrets: it " + first),
+            logged::toString);
+        assertTrue(logged.get(1).contains("does not exist"), logged::toString);
 
         SecretFiles.write(file, secret);
-        look(2);
-        assertTrue(said.get(2).endsWith("was reloaded: the media driver " + first), said::toString);
+        poll(2);
+        assertTrue(logged.get(2).endsWith("was reloaded: the media driver " + first), logged::toString);
     }
 
     @Test
     void shouldWarnWhenAnUnsafeLineIsAdded() throws IOException
     {
         SecretFiles.write(file, secret, "password".repeat(4));
-        look(5);
+        poll(5);
 
-        assertEquals(2, said.size(), said::toString);
-        assertTrue(said.get(1).startsWith("WARNING the secret file " + file + " has a secret in line 2"), said::toString);
+        assertEquals(2, logged.size(), logged::toString);
+        assertTrue(logged.get(1).startsWith("WARNING the secret file " + file + " has a secret in line 2"), logged::toString);
     }
 
     @Test
     void shouldNameAClientOnceThatExceedsItsRole() throws IOException
     {
         SecretFiles.write(file, secret, "read risk " + next);
-        look(2);
+        poll(2);
         for (int i = 0; i < 3; i++)
         {
             link.onForbidden(link.keyring().secrets().get(1), RemoteNode.REQUEST_STREAM_ID);
-            look(1);
+            poll(1);
         }
 
-        assertEquals(2, said.size(), said::toString);
-        assertTrue(said.get(1).contains("(read risk) was refused on stream 1005: the role read may not append"), said::toString);
+        assertEquals(2, logged.size(), logged::toString);
+        assertTrue(logged.get(1).contains("(read risk) was refused on stream 1005: the role read may not append"),
+            logged::toString);
     }
 
     @Test
@@ -96,7 +98,7 @@ class LinkTest
     {
         link.publishIn(folder);
         SecretFiles.write(file, "short");
-        look(2);
+        poll(2);
 
         final AcceptedSecrets published = AcceptedSecrets.read(folder);
         assertEquals(List.of(new AcceptedSecrets.Entry(Secret.nameOf(first.sealingId()), "node", "")), published.accepts());
@@ -107,15 +109,15 @@ class LinkTest
     void shouldIgnorePartiallyWrittenSecretFile() throws IOException
     {
         SecretFiles.write(file, next);
-        look(1);
+        poll(1);
         SecretFiles.write(file, next, secret);
-        look(1);
+        poll(1);
         assertSame(first, link.keyring());
 
-        look(5);
+        poll(5);
         assertNotEquals(first.sealingId(), link.keyring().sealingId());
         assertTrue(link.keyring().takes(first.sealingId()));
-        assertEquals(1, said.size(), said::toString);
+        assertEquals(1, logged.size(), logged::toString);
     }
 
     /** Container platforms update mounted secrets in this way. */
@@ -125,7 +127,7 @@ class LinkTest
         SecretFiles.write(folder.resolve("second"), secret, next);
         final Path swapped = Files.createSymbolicLink(folder.resolve("link"), folder.resolve("second"));
         Files.move(swapped, file, StandardCopyOption.ATOMIC_MOVE);
-        look(2);
+        poll(2);
 
         assertEquals(2, link.keyring().secrets().size());
     }

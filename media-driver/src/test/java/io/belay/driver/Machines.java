@@ -2,7 +2,7 @@ package io.belay.driver;
 
 import java.nio.file.Path;
 
-/** Machines to check a configuration against: one that has all it takes, and changes to it. */
+/** Machines to check a configuration against: one with ample resources, and variations of it. */
 final class Machines
 {
     static final int MIB = 1 << 20;

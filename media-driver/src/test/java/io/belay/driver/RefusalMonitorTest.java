@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class RefusalMonitorTest implements RefusalMonitor.Listener
 {
-    private final List<String> said = new ArrayList<>();
+    private final List<String> logged = new ArrayList<>();
     private long foreignCount = 700;
     private final RefusalMonitor watch =
         new RefusalMonitor(true, (refusal) -> Refusal.FOREIGN == refusal ? foreignCount : 0, this);
@@ -19,14 +19,14 @@ class RefusalMonitorTest implements RefusalMonitor.Listener
     @Override
     public void onProblem(final String trouble)
     {
-        said.add(trouble);
+        logged.add(trouble);
     }
 
     @Override
     public void onResolved(final String trouble, final String text)
     {
-        assertEquals(said.get(0), trouble);
-        said.add(text);
+        assertEquals(logged.get(0), trouble);
+        logged.add(text);
     }
 
     private void pass(final int seconds, final int refusalsEach)
@@ -47,7 +47,7 @@ class RefusalMonitorTest implements RefusalMonitor.Listener
             pass(1, 0);
         }
 
-        assertEquals(List.of(), said);
+        assertEquals(List.of(), logged);
     }
 
     @Test
@@ -56,11 +56,11 @@ class RefusalMonitorTest implements RefusalMonitor.Listener
         pass(30, 10);
         pass(RefusalMonitor.SECONDS_TO_END - 1, 0);
         pass(30, 10);
-        assertEquals(1, said.size(), said::toString);
-        assertTrue(said.get(0).contains("encrypted with an unknown secret"), said::toString);
+        assertEquals(1, logged.size(), logged::toString);
+        assertTrue(logged.get(0).contains("encrypted with an unknown secret"), logged::toString);
 
         pass(30, 0);
-        assertEquals(List.of("no longer receiving datagrams that are encrypted with an unknown secret"), said.subList(1,
-            said.size()));
+        assertEquals(List.of("no longer receiving datagrams that are encrypted with an unknown secret"), logged.subList(1,
+            logged.size()));
     }
 }

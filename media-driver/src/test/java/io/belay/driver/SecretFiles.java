@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Writes secret files as an operator should. */
+/** Writes secret files with the recommended permissions. */
 final class SecretFiles
 {
     private SecretFiles()

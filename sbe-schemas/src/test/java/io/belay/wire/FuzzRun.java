@@ -3,56 +3,50 @@ package io.belay.wire;
 import java.util.Random;
 
 /**
- * Goes round with one random damage after another, each by a seed of its own.
+ * Runs the rounds of a fuzz test, each with its own seed.
  * <ul>
- * <li>{@code -Dbelay.fuzz.rounds=N} makes N rounds instead of the few of an ordinary run,</li>
- * <li>{@code -Dbelay.fuzz.seconds=S} goes on for S seconds a test,</li>
- * <li>{@code -Dbelay.fuzz.seed=X} begins with the seed X: with {@code -Dbelay.fuzz.rounds=1} it repeats the round that
- * failed with it.</li>
+ * <li>{@code -Dbelay.fuzz.rounds=N} runs N rounds instead of the test's default.</li>
+ * <li>{@code -Dbelay.fuzz.seconds=S} runs each test for S seconds.</li>
+ * <li>{@code -Dbelay.fuzz.seed=X} starts with seed X. Add {@code -Dbelay.fuzz.rounds=1} to repeat one failed round.</li>
  * </ul>
  */
 public final class FuzzRun
 {
     private static final long FIRST_SEED = Long.getLong("belay.fuzz.seed", 1);
     private static final long SECONDS = Long.getLong("belay.fuzz.seconds", 0);
-    private static final long SPREAD = 0x9E3779B97F4A7C15L; // Seeds side by side begin with much the same numbers.
+    private static final long SPREAD = 0x9E3779B97F4A7C15L; // Adjacent seeds would give similar first values.
 
     private FuzzRun()
     {
     }
 
-    /** One round. */
     public interface Round
     {
         /**
-         * Damages something and looks what comes of it.
-         *
-         * @param random of this round alone.
-         * @return whether the damage was noticed.
-         * @throws Exception when something is wrong, as an assertion is.
+         * Corrupts an input, checks the result, and returns whether the corruption was detected. Any exception fails the test.
          */
         boolean run(Random random) throws Exception;
     }
 
     /**
-     * Goes round.
+     * Runs the rounds, and prints a summary.
      *
-     * @param name   of what is damaged, for the line that says what was done.
-     * @param rounds when nothing else was asked for.
-     * @param round  to run.
+     * @param name the name of the input, for the summary and for failures.
+     * @param rounds the default number of rounds.
+     * @param round the test to run in each round.
      */
     public static void of(final String name, final int rounds, final Round round)
     {
         final long count = SECONDS > 0 ? Long.MAX_VALUE : Long.getLong("belay.fuzz.rounds", rounds);
         final long beginNs = System.nanoTime();
         long done = 0;
-        long noticed = 0;
+        long detected = 0;
         while (done < count && (0 == SECONDS || System.nanoTime() - beginNs < SECONDS * 1_000_000_000L))
         {
             final long seed = FIRST_SEED + done;
             try
             {
-                noticed += round.run(new Random(seed * SPREAD)) ? 1 : 0;
+                detected += round.run(new Random(seed * SPREAD)) ? 1 : 0;
             }
             catch (final Exception | AssertionError | StackOverflowError | OutOfMemoryError | InternalError ex)
             {
@@ -63,6 +57,6 @@ public final class FuzzRun
             done++;
         }
 
-        System.out.println(name + ": " + done + " rounds from seed " + FIRST_SEED + ", " + noticed + " refused");
+        System.out.println(name + ": " + done + " rounds from seed " + FIRST_SEED + ", " + detected + " refused");
     }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.agrona.sbe.MessageFlyweight;
 
-/** The codec classes that the build has generated, as found in the folder of their class files. */
+/** Finds the generated codec classes in the build's output directory. */
 final class GeneratedCodecs
 {
     private static final String PACKAGE = "io.belay.sbe";
@@ -20,12 +20,7 @@ final class GeneratedCodecs
     {
     }
 
-    /**
-     * The codecs of messages, not of their parts.
-     *
-     * @param suffix {@code Encoder} or {@code Decoder}.
-     * @return their classes, by name.
-     */
+    /** Returns the message codecs with the suffix {@code Encoder} or {@code Decoder}, sorted by name. */
     static List<Class<?>> messages(final String suffix)
     {
         final Path root = root();
@@ -45,12 +40,7 @@ final class GeneratedCodecs
         }
     }
 
-    /**
-     * A message's schema and name.
-     *
-     * @param type of the codec.
-     * @return for example {@code wal/WalFrame}.
-     */
+    /** Returns the schema and name of a codec's message, such as {@code wal/WalFrame}. */
     static String messageName(final Class<?> type)
     {
         final String schema = type.getPackageName().substring(PACKAGE.length() + 1);

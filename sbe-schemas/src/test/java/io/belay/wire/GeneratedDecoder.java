@@ -35,7 +35,7 @@ final class GeneratedDecoder
         length = message.length;
     }
 
-    /** Reads every field, group and run of data; the decoder must end where the message ends. */
+    /** Reads every field, group and variable-length field, and asserts that the decoder ends where the message ends. */
     void readAll()
     {
         final String text = decoder.appendTo(new StringBuilder()).toString();

@@ -11,9 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/**
- * The messages as they were encoded when their layouts were agreed: one file each, 16 bytes a line in hexadecimal.
- */
+/** The reference encoding of each message: one file per message, in hexadecimal with 16 bytes per line. */
 final class GoldenFiles
 {
     private static final int BYTES_PER_LINE = 16;
@@ -24,7 +22,7 @@ final class GoldenFiles
 
     GoldenFiles()
     {
-        // Surefire names the module's folder; an IDE starts in it or says so itself.
+        // Surefire sets basedir. An IDE must set it too, or run in the module's directory.
         root = Path.of(System.getProperty("basedir", "."), "src", "test", "resources", "golden");
     }
 

@@ -22,7 +22,7 @@ import org.agrona.MutableDirectBuffer;
 
 import java.nio.charset.StandardCharsets;
 
-/** Samples of the group's schema. */
+/** Samples of the coordinators' schema. */
 final class GroupSamples
 {
     private static final int HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH;

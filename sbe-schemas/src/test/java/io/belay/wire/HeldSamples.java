@@ -6,7 +6,7 @@ import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameHeldEncoder;
 import org.agrona.MutableDirectBuffer;
 
-/** The messages of the early word. They come last: each sample takes its numbers behind those of the one before. */
+/** Samples of the messages for early acknowledgements. */
 final class HeldSamples
 {
     private final SampleMessages samples;

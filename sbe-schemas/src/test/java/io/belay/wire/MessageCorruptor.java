@@ -7,30 +7,20 @@ import java.util.Random;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Damages messages, so that they get as far into a decoder as they can: where an entry's checksum stands it is made good
- * again in half of the cases.
- */
+/** Corrupts messages. Half of the corrupted entries get a valid checksum, so that they reach the decoder. */
 public final class MessageCorruptor
 {
-    private static final int LONGER_MAX = 40;
+    private static final int EXTRA_BYTES_MAX = 40;
 
     private final Random random;
     private final Crc32c crc = new Crc32c();
 
-    /**
-     * @param random to choose by.
-     */
     public MessageCorruptor(final Random random)
     {
         this.random = random;
     }
 
-    /**
-     * A message of any template.
-     *
-     * @return its bytes, which are the caller's.
-     */
+    /** Returns a copy of a random sample message. */
     public byte[] anySample()
     {
         final String[] names = SampleMessages.names().toArray(new String[0]);
@@ -38,38 +28,33 @@ public final class MessageCorruptor
         return SampleMessages.of(names[random.nextInt(names.length)]);
     }
 
-    /**
-     * Damages a message in one way, or a few.
-     *
-     * @param message that stays as it is.
-     * @return another one.
-     */
+    /** Returns a copy of the message with one to four random changes. */
     public byte[] of(final byte[] message)
     {
-        byte[] damaged = message.clone();
+        byte[] corrupted = message.clone();
         for (int i = 0 == random.nextInt(3) ? 1 + random.nextInt(4) : 1; i > 0; i--)
         {
-            damaged = once(damaged);
+            corrupted = corruptOnce(corrupted);
         }
 
-        return random.nextBoolean() ? sealed(damaged) : damaged;
+        return random.nextBoolean() ? sealed(corrupted) : corrupted;
     }
 
-    private byte[] once(final byte[] message)
+    private byte[] corruptOnce(final byte[] message)
     {
         if (0 == message.length)
         {
-            return new byte[1 + random.nextInt(LONGER_MAX)];
+            return new byte[1 + random.nextInt(EXTRA_BYTES_MAX)];
         }
 
         return switch (random.nextInt(8))
         {
             case 0 -> Arrays.copyOf(message, random.nextInt(message.length));
-            case 1 -> Arrays.copyOf(message, message.length + 1 + random.nextInt(LONGER_MAX));
+            case 1 -> Arrays.copyOf(message, message.length + 1 + random.nextInt(EXTRA_BYTES_MAX));
             case 2, 3 -> flipped(message);
             case 4 -> spliced(message, anySample());
-            case 5 -> numbered(message, Math.min(message.length, Entry.HEADER_LENGTH));
-            default -> numbered(message, message.length);
+            case 5 -> withOverwrittenNumber(message, Math.min(message.length, Entry.HEADER_LENGTH));
+            default -> withOverwrittenNumber(message, message.length);
         };
     }
 
@@ -89,8 +74,8 @@ public final class MessageCorruptor
         return spliced;
     }
 
-    /** Lengths, counts and numbers as nobody would write them. */
-    private byte[] numbered(final byte[] message, final int end)
+    /** Overwrites 1, 2, 4 or 8 bytes before {@code end}, to produce invalid lengths, counts and values. */
+    private byte[] withOverwrittenNumber(final byte[] message, final int end)
     {
         final int width = 1 << random.nextInt(4);
         if (width > end)
@@ -112,9 +97,7 @@ public final class MessageCorruptor
         return message;
     }
 
-    /**
-     * @return a number that is often at the edge of something.
-     */
+    /** Returns a random number, usually a boundary value. */
     public long value()
     {
         return switch (random.nextInt(10))
@@ -132,12 +115,7 @@ public final class MessageCorruptor
         };
     }
 
-    /**
-     * Makes the checksum of an entry good; of any other message it writes over four bytes.
-     *
-     * @param message to seal, if it is long enough.
-     * @return the same array.
-     */
+    /** Recomputes the checksum in place if the message is an entry, and returns the same array. */
     public byte[] sealed(final byte[] message)
     {
         if (message.length >= Entry.PREFIX_LENGTH)

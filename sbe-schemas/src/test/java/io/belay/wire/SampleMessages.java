@@ -12,14 +12,14 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One message of each template, encoded by today's codecs with field values that never change. The numbers of a message
- * share no byte, so that fields which change places, width or byte order are seen.
+ * One message of each template, encoded by the current codecs with fixed values. The generated values consist of distinct bytes,
+ * so that a change in a field's offset, width or byte order changes the encoding.
  */
 public final class SampleMessages
 {
     private static final SampleMessages SAMPLES = new SampleMessages();
     private static final int CAPACITY = 2048;
-    private static final int STEP = 37; // Odd: so 256 steps meet each value of a byte once.
+    private static final int STEP = 37; // Odd, so that 256 steps produce each byte value once.
 
     private final Map<String, byte[]> byName = new TreeMap<>();
     private final Crc32c crc = new Crc32c();
@@ -40,24 +40,19 @@ public final class SampleMessages
         new RunnerSamples(this).addAll();
     }
 
-    /**
-     * @return schema and name of each message, for example {@code wal/WalFrame}.
-     */
+    /** Returns the schema and name of each message, such as {@code wal/WalFrame}. */
     public static Set<String> names()
     {
         return SAMPLES.byName.keySet();
     }
 
-    /**
-     * @param name of a message.
-     * @return a copy of its bytes, which the caller may damage.
-     */
+    /** Returns a copy of the named message, which the caller may change. */
     public static byte[] of(final String name)
     {
         return SAMPLES.byName.get(name).clone();
     }
 
-    /** The next number: none of its bytes occurs in one of the 31 numbers before it. */
+    /** Returns the next value, which shares no byte with the previous 31 values. */
     long nextLong()
     {
         long value = 0;
@@ -80,12 +75,7 @@ public final class SampleMessages
         return (int)(nextLong() & 0xFFFF);
     }
 
-    /**
-     * A run of bytes, each different from its neighbours.
-     *
-     * @param length of it.
-     * @return the bytes.
-     */
+    /** Returns consecutive byte values. */
     static byte[] bytes(final int length)
     {
         final byte[] bytes = new byte[length];

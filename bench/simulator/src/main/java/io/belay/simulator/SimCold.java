@@ -92,7 +92,7 @@ final class SimCold
     void disturb()
     {
         final boolean isLate = random.nextBoolean();
-        store.listLate(isLate);
+        store.freezeListings(isLate);
         failingOneIn = random.oneIn(3) ? 0 : 2 + random.nextInt(10);
         world.inject(Fault.FAILING_STORE, () ->
             "the object store's listings are " + (isLate ? "stale" : "current") +
@@ -103,7 +103,7 @@ final class SimCold
     void heal()
     {
         failingOneIn = 0;
-        store.listLate(false);
+        store.freezeListings(false);
         writers.forEach(Writer::end);
         settle();
     }

@@ -178,7 +178,7 @@ final class SimFiles implements AutoCloseable
                 Thread.onSpinWait();
             }
 
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> { });
         }
         catch (final PowerCut cut)
         {
@@ -196,7 +196,7 @@ final class SimFiles implements AutoCloseable
     void refuseForce()
     {
         world.inject(Fault.FAILED_SYNC, () -> "the next fsync fails");
-        disk.refuseForce(true);
+        disk.failFsyncs(true);
         append();
         sync();
     }
@@ -223,7 +223,7 @@ final class SimFiles implements AutoCloseable
         {
             append();
             sync();
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> { });
         }
         catch (final PowerCut cut)
         {
@@ -234,7 +234,7 @@ final class SimFiles implements AutoCloseable
     private void cutBeforeForce(final int count)
     {
         final int[] left = {count};
-        disk.beforeForce(() ->
+        disk.beforeFsync(() ->
         {
             if (0 == --left[0])
             {
@@ -274,7 +274,7 @@ final class SimFiles implements AutoCloseable
         try
         {
             open();
-            disk.beforeForce(() -> { });
+            disk.beforeFsync(() -> { });
         }
         catch (final PowerCut again)
         {
@@ -301,7 +301,7 @@ final class SimFiles implements AutoCloseable
     {
         try
         {
-            return disk.readable(opened, opened.firstSequence());
+            return disk.lastReadableSequence(opened, opened.firstSequence());
         }
         catch (final JournalException ex)
         {
@@ -320,7 +320,7 @@ final class SimFiles implements AutoCloseable
             try (ChronicleJournal opened = other.open(configIn(copy), world::wallMs))
             {
                 final long last = opened.durableSequence();
-                Property.S8.checkEqual(last, other.readable(opened, opened.firstSequence()),
+                Property.S8.checkEqual(last, other.lastReadableSequence(opened, opened.firstSequence()),
                     () -> "the last valid entry after a bit flip");
             }
         }
@@ -379,8 +379,8 @@ final class SimFiles implements AutoCloseable
     /** Simulates a crash: releases the files without fsyncing anything more. */
     private void abandon()
     {
-        disk.beforeForce(() -> { });
-        disk.refuseForce(true);
+        disk.beforeFsync(() -> { });
+        disk.failFsyncs(true);
         try
         {
             journal.close();

@@ -96,13 +96,13 @@ final class SimStoreClient
         client = new SimulatedStoreClient(session, TIMEOUT_NS, endpoints, log, this::onAnswer);
     }
 
-    private SimulatedStoreClient.Line dial(final SimNode node)
+    private SimulatedStoreClient.ReplicaStreams dial(final SimNode node)
     {
         final int streamId = (int)session * world.nodes().size() + node.nodeId;
         final SimReceiver receiver = world.network().fromStore(streamId).listen(home.nodeId, null, SimReceiver.ALL_SOURCES);
         receivers.add(receiver);
 
-        return new SimulatedStoreClient.Line(
+        return new SimulatedStoreClient.ReplicaStreams(
             world.network().toStore(shard.market, node.nodeId).open(home.nodeId, (message) -> { }), receiver, streamId);
     }
 

@@ -165,7 +165,7 @@ final class SimStoreProcess implements SimulatedEnvironment
             nodes, null, (node) -> dial(store.shard(shard).market, world.nodes().get(nodes.indexOf(node))));
     }
 
-    private SimulatedStoreClient.Line dial(final SimMarket market, final SimNode node)
+    private SimulatedStoreClient.ReplicaStreams dial(final SimMarket market, final SimNode node)
     {
         final int streamId = store.nextId();
         final SimChannel toReplica = world.network().toStore(market, node.nodeId);
@@ -178,7 +178,7 @@ final class SimStoreProcess implements SimulatedEnvironment
             toReplica.sourceDied(requests);
             fromReplica.removeReceiver(receiver);
         });
-        return new SimulatedStoreClient.Line(requests, receiver, streamId);
+        return new SimulatedStoreClient.ReplicaStreams(requests, receiver, streamId);
     }
 
     @Override

@@ -49,7 +49,7 @@ class InterruptedHandOverTest
     @Test
     void shouldBePromotedWhenTheOwnerDiesBeforeItHasFollowed()
     {
-        assertFalse(world.markets().get(3).degrades(), "the standby may go on alone");
+        assertFalse(world.markets().get(3).degrades(), "the standby may run degraded");
         runUntil(() -> alphas().isOwner());
         world.kill(beta);
         new SimNetworkFaults(world).stop();

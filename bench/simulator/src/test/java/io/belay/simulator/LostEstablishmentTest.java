@@ -39,11 +39,11 @@ class LostEstablishmentTest
         }
 
         assertEquals(OwnerState.LIVE, alphas().state(), alphas()::problem);
-        loseWhatAlphaSaidLast();
+        loseEpochEstablished();
     }
 
     /** Drops the message to beta, and fills alpha's disk. */
-    private void loseWhatAlphaSaidLast()
+    private void loseEpochEstablished()
     {
         world.becomeLossy();
         world.network().walTo(SimWorld.BETA).lanes().forEach((lane) -> lane.loseTail(1));

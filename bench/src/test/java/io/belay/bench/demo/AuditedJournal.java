@@ -14,9 +14,7 @@ import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * A real journal of one market, to which a test appends what a node might, and might not.
- */
+/** A real journal of one market, to which a test can append both valid and invalid histories. */
 public final class AuditedJournal implements AutoCloseable
 {
     public static final String MARKET = "DEMO-01";
@@ -41,7 +39,7 @@ public final class AuditedJournal implements AutoCloseable
             () -> NOW_MS);
     }
 
-    /** The event with a number, as a test and the journal know it. */
+    /** Encodes the order event with this number. */
     public static UnsafeBuffer event(final long number)
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[OrderEvent.LENGTH]);

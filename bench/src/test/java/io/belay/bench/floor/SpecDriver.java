@@ -5,7 +5,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 
-/** The media driver that a floor finds beside it. */
+/** Launches the media driver that a floor benchmark connects to. */
 final class SpecDriver
 {
     private SpecDriver()

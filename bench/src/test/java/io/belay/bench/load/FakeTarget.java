@@ -8,39 +8,37 @@ import java.util.List;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * A system whose answers take as long as the test says, in a time that only its idling load moves.
- */
+/** A target with scripted response times. Its clock advances only when the load generator idles. */
 final class FakeTarget implements Target, NanoClock, IdleStrategy
 {
     static final long STEP_NS = 1_000;
 
     final List<Long> ids = new ArrayList<>();
     final List<String> calls = new ArrayList<>();
-    long nowNs = Long.MAX_VALUE - 5_000_000; // Monotonic time may be anything, and wraps.
-    long answerNs = 10_000;
+    long nowNs = Long.MAX_VALUE - 5_000_000; // A monotonic clock may have any origin, and may overflow.
+    long latencyNs = 10_000;
     long stallFromNs;
     long stallToNs;
-    int roomMax = Integer.MAX_VALUE;
+    int inFlightMax = Integer.MAX_VALUE;
     long failingId = -1;
     boolean isSilent;
     CompletionListener answers;
 
     private final Deque<Long> waiting = new ArrayDeque<>();
-    private final Deque<Long> answerTimesNs = new ArrayDeque<>();
+    private final Deque<Long> completionTimesNs = new ArrayDeque<>();
     private final long startNs = nowNs;
 
     @Override
     public boolean send(final long id)
     {
-        if (waiting.size() >= roomMax)
+        if (waiting.size() >= inFlightMax)
         {
             return false;
         }
 
         ids.add(id);
         waiting.add(id);
-        answerTimesNs.add(nowNs + answerNs);
+        completionTimesNs.add(nowNs + latencyNs);
 
         return true;
     }
@@ -54,9 +52,9 @@ final class FakeTarget implements Target, NanoClock, IdleStrategy
         {
             return 0;
         }
-        while (!waiting.isEmpty() && answerTimesNs.peek() - nowNs <= 0)
+        while (!waiting.isEmpty() && completionTimesNs.peek() - nowNs <= 0)
         {
-            answerTimesNs.poll();
+            completionTimesNs.poll();
             final long id = waiting.poll();
             if (id == failingId)
             {

@@ -6,23 +6,23 @@ import java.util.concurrent.TimeUnit;
 
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-/** Asks a target so many requests with so many in flight, and hears whether each is answered once and in order. */
+/** Sends requests to a target, and checks that each completes exactly once and in order. */
 public final class InOrder implements CompletionListener
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
 
-    private final List<String> faults = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
     private long sent;
-    private long answered;
+    private long completed;
 
-    /** What went wrong; empty when all was well. */
+    /** Returns the problems found, or an empty list. */
     public List<String> run(final Target target, final long count, final int inFlight)
     {
         final long until = sent + count;
         final long deadlineNs = System.nanoTime() + TIMEOUT_NS;
-        while (answered < until && faults.isEmpty())
+        while (completed < until && problems.isEmpty())
         {
-            while (sent < until && sent - answered < inFlight && target.send(sent))
+            while (sent < until && sent - completed < inFlight && target.send(sent))
             {
                 sent++;
             }
@@ -32,22 +32,22 @@ public final class InOrder implements CompletionListener
             }
             if (System.nanoTime() - deadlineNs > 0)
             {
-                faults.add("in time only " + answered + " of " + sent + " were answered");
+                problems.add("timed out: only " + completed + " of " + sent + " requests completed");
             }
         }
 
-        return faults;
+        return problems;
     }
 
     @Override
     public boolean onCompleted(final long id)
     {
-        if (id != answered || id >= sent)
+        if (id != completed || id >= sent)
         {
-            faults.add("answer " + id + " came where " + answered + " was due, of " + sent + " sent");
+            problems.add("request " + id + " completed when " + completed + " was expected, of " + sent + " sent");
         }
 
-        answered++;
+        completed++;
 
         return true;
     }
@@ -55,7 +55,7 @@ public final class InOrder implements CompletionListener
     @Override
     public void onFailed(final long id, final String reason)
     {
-        faults.add(id + " failed: " + reason);
+        problems.add(id + " failed: " + reason);
     }
 
     @Override

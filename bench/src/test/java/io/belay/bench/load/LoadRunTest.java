@@ -69,7 +69,7 @@ class LoadRunTest
     @Test
     void shouldNotStartTheWindowBeforeAColdSystemHasAnswered()
     {
-        target.answerNs = 5 * MS;
+        target.latencyNs = 5 * MS;
 
         final Measurement found = run.run(LoadPlan.closed(1, 1, MS, MS));
 
@@ -92,8 +92,8 @@ class LoadRunTest
     @Test
     void shouldBeInvalidWhenTheRateWasMissedAndStillMeasureAllThatWasDue()
     {
-        target.answerNs = 100_000;
-        target.roomMax = 1; // At most 10,000 a second.
+        target.latencyNs = 100_000;
+        target.inFlightMax = 1; // At most 10,000 a second.
 
         final Measurement found = run.run(LoadPlan.open(20_000, 1, 0, 10 * MS));
 
@@ -106,7 +106,7 @@ class LoadRunTest
     @Test
     void shouldExcludeWarmUpBacklogFromRate()
     {
-        target.answerNs = 20 * MS; // Requests that were due in the warm-up complete in the window.
+        target.latencyNs = 20 * MS; // Requests that were due in the warm-up complete in the window.
 
         final Measurement found = run.run(LoadPlan.open(20_000, 1, 20 * MS, 40 * MS));
 
@@ -118,7 +118,7 @@ class LoadRunTest
     @Test
     void shouldKeepConfiguredNumberInFlight()
     {
-        target.answerNs = 100_000;
+        target.latencyNs = 100_000;
 
         final Measurement found = run.run(LoadPlan.closed(8, 1, MS, 10 * MS));
 
@@ -133,7 +133,7 @@ class LoadRunTest
     @Test
     void shouldCountNothingOfTheWarmUp()
     {
-        target.answerNs = 1_000;
+        target.latencyNs = 1_000;
         target.stallToNs = 2 * MS;
 
         final Measurement found = run.run(LoadPlan.open(10_000, 1, 5 * MS, 10 * MS));
@@ -146,7 +146,7 @@ class LoadRunTest
     @Test
     void shouldMeasureFromWhenARequestWasDueAndNotFromWhenItWasSent()
     {
-        target.roomMax = 4;
+        target.inFlightMax = 4;
         target.stallFromNs = 2 * MS;
         target.stallToNs = 7 * MS;
 
@@ -162,8 +162,8 @@ class LoadRunTest
     @Test
     void shouldSendBurstsAtOneMoment()
     {
-        target.answerNs = 1_000;
-        target.roomMax = 1;
+        target.latencyNs = 1_000;
+        target.inFlightMax = 1;
 
         final Measurement found = run.run(LoadPlan.open(10_000, 1, 0, 10 * MS).inBursts(10));
 
@@ -188,7 +188,7 @@ class LoadRunTest
     @Test
     void shouldNumberRequestsWithoutGapsOverAllPlans()
     {
-        target.roomMax = 2;
+        target.inFlightMax = 2;
         run.run(LoadPlan.closed(8, 1, 0, MS));
         run.run(LoadPlan.open(10_000, 1, 0, MS));
         run.run(LoadPlan.closed(1, 1, 0, MS));

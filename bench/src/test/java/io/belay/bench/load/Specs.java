@@ -7,14 +7,14 @@ import java.util.Map;
 
 import org.agrona.IoUtil;
 
-/** What a test tells a system that it loads. */
+/** Creates the {@link ChildSpec} of a system under load. */
 public final class Specs
 {
     private Specs()
     {
     }
 
-    /** With the directories {@code data} and {@code shared} in a folder. */
+    /** Also creates the subdirectories {@code data} and {@code shared}. */
     public static ChildSpec of(
         final Path folder, final String system, final String idle, final int bytes, final Map<String, String> options)
     {

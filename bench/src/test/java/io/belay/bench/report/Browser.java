@@ -10,11 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * A browser without a screen, if this machine has one.
- *
- * @param program of it.
- */
+/** A headless Chromium or Chrome. */
 record Browser(Path program)
 {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome", "chrome");
@@ -31,11 +27,7 @@ record Browser(Path program)
             .map(Browser::new);
     }
 
-    /**
-     * @param page   to open.
-     * @param folder for what the browser keeps.
-     * @return the page as it stands after its scripts ran.
-     */
+    /** Opens a page, and returns its DOM after the scripts have run. The browser keeps its files in the directory. */
     String open(final Path page, final Path folder) throws IOException, InterruptedException
     {
         final Path dom = Files.createTempFile(folder, "dom", ".html");

@@ -20,9 +20,7 @@ import io.belay.bench.result.Results;
 import io.belay.bench.result.StageFigures;
 import org.HdrHistogram.Histogram;
 
-/**
- * A comparison as it might have been measured, made up from a seed: medians are set, tails are drawn by lot.
- */
+/** Synthetic benchmark results, with chosen medians and seeded random tails. */
 final class SampleRun
 {
     static final Instant START = Instant.parse("2026-11-21T10:00:00Z");
@@ -30,8 +28,8 @@ final class SampleRun
     private static final int REQUESTS = 20_000;
     private static final long WINDOW_NS = 5_000_000_000L;
     private static final int INTERVALS = 50;
-    /** Comparisons by seed and rounds: many tests look at the same ones, and each is made of millions of numbers. */
-    private static final Map<List<Long>, BenchFile> MADE = new ConcurrentHashMap<>();
+    /** Caches comparisons by seed and rounds, because many tests use the same ones and each takes millions of samples. */
+    private static final Map<List<Long>, BenchFile> COMPARISONS = new ConcurrentHashMap<>();
 
     private final Random random;
     private final Instant start;
@@ -45,10 +43,10 @@ final class SampleRun
         this.start = start;
     }
 
-    /** Every system of the comparison in so many rounds; the second round's disk was disturbed. */
+    /** Returns a comparison of all systems. The floor measurements of the second round are marked as disturbed. */
     static BenchFile compare(final long seed, final int rounds)
     {
-        return MADE.computeIfAbsent(List.of(seed, (long)rounds), (key) -> newComparison(seed, rounds));
+        return COMPARISONS.computeIfAbsent(List.of(seed, (long)rounds), (key) -> newComparison(seed, rounds));
     }
 
     private static BenchFile newComparison(final long seed, final int rounds)
@@ -62,15 +60,15 @@ final class SampleRun
         return sample.file("compare", rounds, true);
     }
 
-    /** Rates until Belay cannot follow. */
+    /** Returns a sweep up to rates that Belay cannot sustain. */
     static BenchFile sweep(final long seed)
     {
         final SampleRun sample = new SampleRun(seed, START);
         for (final double rate : new double[] {1000, 5000, 20_000, 50_000, 100_000, 200_000, 400_000})
         {
-            final boolean isHeld = rate < 200_000;
-            final double medianNs = isHeld ? 90_000 + rate / 2 : 40_000_000;
-            sample.add("belay", open(rate), 1, medianNs, isHeld ? rate : 183_000, isHeld);
+            final boolean isSustained = rate < 200_000;
+            final double medianNs = isSustained ? 90_000 + rate / 2 : 40_000_000;
+            sample.add("belay", open(rate), 1, medianNs, isSustained ? rate : 183_000, isSustained);
         }
 
         return sample.file("sweep", 1, false);
@@ -96,7 +94,7 @@ final class SampleRun
         final boolean isValid)
     {
         final boolean isBelay = system.startsWith("belay");
-        final Histogram times = lot(medianNs, 0.35);
+        final Histogram times = randomLatencies(medianNs, 0.35);
         measurements.add(new Measurement(system, load, round, start.plusSeconds(7 * windows++).toString(), WINDOW_NS,
             times.getTotalCount(), 0, rate, isValid, isValid ? null : "the rate was missed: " + Math.round(rate) + " " +
                 "a second",
@@ -164,12 +162,12 @@ final class SampleRun
     {
         for (int i = 0; i < inFlight.length; i++)
         {
-            final double luck = 0.95 + random.nextDouble() / 10;
-            add(system, closed(inFlight[i], 1), round, mediansNs[i] * luck, rates[i] / luck, true);
+            final double jitter = 0.95 + random.nextDouble() / 10;
+            add(system, closed(inFlight[i], 1), round, mediansNs[i] * jitter, rates[i] / jitter, true);
         }
     }
 
-    private Histogram lot(final double medianNs, final double width)
+    private Histogram randomLatencies(final double medianNs, final double width)
     {
         final Histogram times = HistogramText.empty();
         for (int i = 0; i < REQUESTS; i++)
@@ -186,11 +184,11 @@ final class SampleRun
         final List<IntervalFigures> intervals = new ArrayList<>();
         for (int i = 0; i < INTERVALS; i++)
         {
-            final double luck = 1 + random.nextDouble() / 5;
-            final long maxNs = (long)(medianNs * luck * (0 == random.nextInt(10) ? 40 : 5));
+            final double jitter = 1 + random.nextDouble() / 5;
+            final long maxNs = (long)(medianNs * jitter * (0 == random.nextInt(10) ? 40 : 5));
             intervals.add(new IntervalFigures(i * (WINDOW_NS / INTERVALS), REQUESTS / INTERVALS,
-                (long)(medianNs * luck),
-                (long)(medianNs * luck * 1.9), maxNs));
+                (long)(medianNs * jitter),
+                (long)(medianNs * jitter * 1.9), maxNs));
         }
 
         return intervals;
@@ -208,13 +206,13 @@ final class SampleRun
 
     private StageFigures stage(final String key, final String label, final double medianNs)
     {
-        return StageFigures.of(key, label, lot(medianNs, 0.3));
+        return StageFigures.of(key, label, randomLatencies(medianNs, 0.3));
     }
 
     private HiccupFigures hiccups()
     {
         final List<HiccupFigures.Interval> intervals = new ArrayList<>();
-        final Histogram times = lot(60_000, 0.2);
+        final Histogram times = randomLatencies(60_000, 0.2);
         for (int i = 0; i < INTERVALS; i++)
         {
             intervals.add(new HiccupFigures.Interval(i * (WINDOW_NS / INTERVALS),

@@ -43,7 +43,7 @@ class BelayTest
     }
 
     /** Hides system properties such as belay.test.rounds, which a node would reject as unknown settings. */
-    private static CommandRun runWithoutKeysOfTheBuild(final String... args)
+    private static CommandRun runWithoutTestProperties(final String... args)
     {
         final Properties all = System.getProperties();
         final Properties others = new Properties();
@@ -303,7 +303,7 @@ class BelayTest
             belay.driver.profile=frugal
             aeron.dir=/nowhere/aeron
             """);
-        final CommandRun run = runWithoutKeysOfTheBuild("node", "--print-config", "-Dbelay.node=alpha", file.toString());
+        final CommandRun run = runWithoutTestProperties("node", "--print-config", "-Dbelay.node=alpha", file.toString());
         assertEquals(ExitCodes.OK, run.code(), run.err());
         for (final String line : List.of(
             "belay.node=alpha +# -D", "belay.dir=/nowhere +# " + file, "aeron.dir=/nowhere/aeron +# " + file,

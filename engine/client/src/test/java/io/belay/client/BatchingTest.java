@@ -111,7 +111,7 @@ class BatchingTest
         rig.append(market, 1);
         assertReceived(0);
 
-        rig.pass(2);
+        rig.pollFor(2);
         rig.append(market, 1);
         assertReceived(3);
         assertEquals(List.of(2), node.batches);
@@ -170,7 +170,7 @@ class BatchingTest
         assertFalse(rig.client.flush());
         assertEquals(Market.TRY_LATER, rig.append(market, 0));
 
-        rig.pass(3);
+        rig.pollFor(3);
         assertReceived(count);
     }
 
@@ -227,13 +227,13 @@ class BatchingTest
     {
         rig.context.resendBufferLength(4096);
         burst(4);
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.isOwner = true;
         beta.epoch++;
         node.isOwner = false;
         node.durableRange(1, 2, BTC);
         node.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 3, BTC);
-        rig.pass(200);
+        rig.pollFor(200);
 
         assertEquals(List.of(3L, 4L), beta.appends.stream().map(FakeNode.Received::sequence).toList());
         assertEquals(4, rig.outcomes.stream().filter(Outcome::isDurable).count());

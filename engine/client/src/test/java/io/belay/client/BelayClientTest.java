@@ -619,8 +619,8 @@ class BelayClientTest
             List.of("DURABLE 2", "UNKNOWN 1", "UNKNOWN 3"),
             rig.outcomes.stream().map((outcome) -> outcome.kind() + " " + outcome.clientSequence()).toList());
         rig.nodes.available.clear();
-        assertEquals(Market.TRY_LATER, rig.append(market, 8), "it may come back");
-        rig.pass(2_100);
+        assertEquals(Market.TRY_LATER, rig.append(market, 8), "the node may return");
+        rig.pollFor(2_100);
         failure(NODE_LOST, () -> rig.append(market, 8));
         failure(NODE_LOST, () -> market.claim(8));
         failure(NODE_LOST, () -> market.appendAndAwait(rig.bytes, 0, 8));
@@ -647,7 +647,7 @@ class BelayClientTest
         final Market market = rig.connect().market();
         rig.streams.die(node.responses, 1);
         rig.nodes.available.clear();
-        rig.pass(2_100);
+        rig.pollFor(2_100);
         failure(NODE_LOST, () -> rig.append(market, 8));
 
         rig.nodes.isDriverAlive = false;
@@ -678,7 +678,7 @@ class BelayClientTest
         rig.nodes.available.clear();
 
         assertEquals(1, rig.client.poll());
-        rig.pass(2_100);
+        rig.pollFor(2_100);
         final String message = failure(NODE_LOST, () -> rig.append(market, 8)).getMessage();
         assertTrue(message.contains("CLOSING"), message);
     }
@@ -861,7 +861,7 @@ class BelayClientTest
     {
         rig.context.window(1024);
         final Market market = rig.connect().market();
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         int count = 0;
         while (rig.append(market, 1000) > 0)
         {

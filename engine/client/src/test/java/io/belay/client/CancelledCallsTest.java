@@ -57,7 +57,7 @@ class CancelledCallsTest
     void shouldCancelEachWaitForUnresponsiveNode()
     {
         rig.connect().market();
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
 
         assertInterrupted(() -> rig.client.market("ETH-USD"));
         assertInterrupted(() -> rig.client.operator().promote("BTC-USD", false, 1_000_000_000L));

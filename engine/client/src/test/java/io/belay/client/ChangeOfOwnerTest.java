@@ -50,7 +50,7 @@ class ChangeOfOwnerTest
     void shouldReturnOpenMarketWhileNodeIsUnresponsive()
     {
         final Market market = rig.connect().market();
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         final long startNs = rig.nowNs;
 
         assertSame(market, rig.market());
@@ -61,9 +61,9 @@ class ChangeOfOwnerTest
     void shouldFindOwnerWhenLocalNodeIsUnresponsive()
     {
         rig.connect();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.isOwner = true;
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         final long startNs = rig.nowNs;
 
         assertEquals("beta", rig.market().ownerName());
@@ -74,9 +74,9 @@ class ChangeOfOwnerTest
     void shouldFindOwnerWhenLocalNodeDiesBeforeResponding()
     {
         rig.connect();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.isOwner = true;
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         rig.onIdle = () ->
         {
             rig.onIdle = () -> {};
@@ -90,7 +90,7 @@ class ChangeOfOwnerTest
     @Test
     void shouldFollowRedirectFromLocalNodeToOwner()
     {
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.isOwner = false;
         beta.isOwner = true;
 
@@ -106,11 +106,11 @@ class ChangeOfOwnerTest
     void shouldConnectToNextOwnerWhileCurrentOwnerAcceptsAppends()
     {
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.answersAtOnce = true;
 
         alpha.announce(market.id(), "beta");
-        rig.pass(50);
+        rig.pollFor(50);
 
         assertEquals(alpha.clientId, beta.clientId);
         assertEquals("alpha", market.ownerName());
@@ -122,20 +122,20 @@ class ChangeOfOwnerTest
     void shouldContinueAtNewOwnerWithNextSequence()
     {
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.answersAtOnce = true;
         assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
         assertEquals(2, rig.append(market, 8));
 
-        passOn(beta);
+        handOverTo(beta);
         alpha.doWork();
         rig.client.poll();
         assertEquals(RefusalCode.NOT_OWNER, rig.outcomes.get(0).code());
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(3, rig.append(market, 8));
-        rig.pass(1);
+        rig.pollFor(1);
         assertEquals(List.of(3L), sequences(beta));
         assertTrue(rig.outcomes.get(1).isDurable());
     }
@@ -144,15 +144,15 @@ class ChangeOfOwnerTest
     void shouldWaitWhileNoNodeOwnsTheMarket()
     {
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.answersAtOnce = true;
         alpha.isOwner = false;
         rig.append(market, 8);
-        rig.pass(500);
+        rig.pollFor(500);
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
 
         beta.isOwner = true;
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(2, rig.append(market, 8));
     }
@@ -161,7 +161,7 @@ class ChangeOfOwnerTest
     void shouldDiscoverLateOwnerUsingOnlyBlockingCalls()
     {
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.answersAtOnce = true;
         alpha.isOwner = false;
         alpha.owner = "";
@@ -182,14 +182,14 @@ class ChangeOfOwnerTest
     {
         rig.context.outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.answersAtOnce = true;
         rig.onIdle = () ->
         {
             if (1 == alpha.appends.size() && !alpha.isSilent)
             {
                 alpha.isSilent = true;
-                passOn(beta);
+                handOverTo(beta);
             }
         };
 
@@ -202,7 +202,7 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         for (int i = 1; i <= 5; i++)
         {
             rig.bytes.putInt(0, i);
@@ -213,8 +213,8 @@ class ChangeOfOwnerTest
         alpha.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 2, market.id());
         alpha.outcome(FakeNode.REFUSED, FakeNode.NOT_OWNER, 3, market.id());
 
-        passOn(beta);
-        rig.pass(50);
+        handOverTo(beta);
+        rig.pollFor(50);
 
         assertEquals(List.of(2L, 3L, 4L, 5L), sequences(beta));
         for (int i = 1; i < 5; i++)
@@ -235,18 +235,18 @@ class ChangeOfOwnerTest
         alpha.doWork();
         alpha.durable(1, market.id());
         rig.client.poll();
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         rig.streams.die(alpha.responses, 0);
         rig.nodes.available.clear();
-        rig.pass(10_000);
+        rig.pollFor(10_000);
         assertEquals(1, rig.outcomes.size());
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
 
         alpha.appends.clear();
         alpha.answersAtOnce = true;
-        rig.nodes.show(alpha.name, alpha.appendStreamId);
-        rig.isNodeAsleep = false;
-        rig.pass(200);
+        rig.nodes.register(alpha.name, alpha.appendStreamId);
+        rig.isNodePaused = false;
+        rig.pollFor(200);
 
         assertAllDurableInOrder(3);
         assertEquals(List.of(2L, 3L), sequences(alpha));
@@ -261,16 +261,16 @@ class ChangeOfOwnerTest
         append(market, 3);
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.NO_QUORUM;
-        rig.pass(10_000);
+        rig.pollFor(10_000);
         alpha.refusal = FakeNode.JOURNAL_UNAVAILABLE;
-        rig.pass(10_000);
-        rig.isNodeAsleep = true;
-        rig.pass(10_000);
+        rig.pollFor(10_000);
+        rig.isNodePaused = true;
+        rig.pollFor(10_000);
         assertEquals(List.of(), rig.outcomes);
 
         alpha.refusal = 0;
-        rig.isNodeAsleep = false;
-        rig.pass(200);
+        rig.isNodePaused = false;
+        rig.pollFor(200);
 
         assertAllDurableInOrder(3);
     }
@@ -281,20 +281,20 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.NO_QUORUM;
         rig.bytes.putInt(0, 42);
         assertEquals(1, market.retry(1, rig.bytes, 0, 8));
         rig.bytes.putInt(0, 43); // The caller may reuse its buffer.
-        rig.pass(3_000);
+        rig.pollFor(3_000);
         assertEquals(List.of(), rig.outcomes);
         assertEquals(1, rig.client.inFlight());
 
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         beta.isOwner = true;
         beta.epoch = 6;
-        rig.pass(300);
+        rig.pollFor(300);
 
         assertAllDurableInOrder(1);
         assertEquals(alpha.appends.get(0).hex(), beta.appends.get(0).hex());
@@ -306,8 +306,8 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
-        rig.isNodeAsleep = true;
+        final FakeNode beta = rig.addNode("beta");
+        rig.isNodePaused = true;
         for (int i = 1; i <= 8; i++)
         {
             assertEquals(i, market.retry(i, rig.bytes, 0, 8));
@@ -315,7 +315,7 @@ class ChangeOfOwnerTest
 
         beta.isOwner = true;
         beta.epoch = 6;
-        rig.pass(300);
+        rig.pollFor(300);
 
         assertAllDurableInOrder(8);
         assertEquals(LongStream.rangeClosed(1, 8).boxed().toList(), sequences(beta));
@@ -329,11 +329,11 @@ class ChangeOfOwnerTest
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.NO_QUORUM;
         market.retry(1, rig.bytes, 0, 8);
-        rig.pass(2);
+        rig.pollFor(2);
         alpha.refusal = 0;
         assertEquals(Market.TRY_LATER, market.retry(2, rig.bytes, 0, 8));
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
-        rig.pass(10);
+        rig.pollFor(10);
 
         assertAllDurableInOrder(1);
         assertEquals(2, rig.append(market, 8));
@@ -346,9 +346,9 @@ class ChangeOfOwnerTest
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.NO_QUORUM;
         market.retry(1, rig.bytes, 0, 8);
-        rig.pass(2);
+        rig.pollFor(2);
 
-        assertEquals(List.of("REFUSED NO_QUORUM"), endings());
+        assertEquals(List.of("REFUSED NO_QUORUM"), outcomeCodes());
     }
 
     @Test
@@ -360,9 +360,9 @@ class ChangeOfOwnerTest
         alpha.refusal = FakeNode.NO_QUORUM;
         rig.append(market, 8);
         market.retry(100, rig.bytes, 0, 8);
-        rig.pass(510);
+        rig.pollFor(510);
 
-        assertEquals(List.of("REFUSED NO_QUORUM"), endings());
+        assertEquals(List.of("REFUSED NO_QUORUM"), outcomeCodes());
     }
 
     private void append(final Market market, final int count)
@@ -390,7 +390,7 @@ class ChangeOfOwnerTest
         alpha.doWork();
         alpha.outcome(FakeNode.UNKNOWN, FakeNode.CLIENT_REPLACED, 1, market.id());
 
-        rig.pass(100);
+        rig.pollFor(100);
 
         assertEquals(1, alpha.appends.size());
         assertTrue(rig.outcomes.get(0).isUnknown());
@@ -403,13 +403,13 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.incarnation = 9;
         rig.append(market, 8);
         alpha.doWork();
-        passOn(beta);
+        handOverTo(beta);
         alpha.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 1, market.id());
-        rig.pass(50);
+        rig.pollFor(50);
 
         assertEquals(7, alpha.appendedIncarnation);
         assertEquals(7, beta.appendedIncarnation);
@@ -425,7 +425,7 @@ class ChangeOfOwnerTest
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
         assertEquals(RefusalCode.NO_QUORUM, market.appendAndAwait(rig.bytes, 0, 8).code());
         alpha.lastSequence = 100;
-        alpha.giveLife(market.id(), 5);
+        alpha.assignIncarnation(market.id(), 5);
         rig.client.poll();
 
         assertEquals(101, rig.append(market, 8));
@@ -438,13 +438,13 @@ class ChangeOfOwnerTest
     {
         alpha.incarnation = 0;
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
-        passOn(beta);
+        final FakeNode beta = rig.addNode("beta");
+        handOverTo(beta);
         assertEquals(Market.TRY_LATER, rig.append(market, 8));
-        rig.pass(200);
+        rig.pollFor(200);
 
         assertEquals(1, rig.append(market, 8));
-        rig.pass(1);
+        rig.pollFor(1);
         assertEquals(List.of(1L), sequences(beta));
     }
 
@@ -458,12 +458,12 @@ class ChangeOfOwnerTest
         rig.append(market, 8);
         alpha.doWork();
         alpha.lastSequence = 100;
-        alpha.giveLife(market.id(), 7);
+        alpha.assignIncarnation(market.id(), 7);
         alpha.outcome(FakeNode.REFUSED, FakeNode.SEQUENCE_USED, 1, market.id());
         rig.client.poll();
         assertEquals(Market.TRY_LATER, rig.append(market, 8), "2 awaits its outcome");
         alpha.outcome(FakeNode.REFUSED, FakeNode.SEQUENCE_USED, 2, market.id());
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(2, alpha.appends.size(), "neither is sent again under a sequence that is another's");
         assertEquals(
@@ -484,7 +484,7 @@ class ChangeOfOwnerTest
             if (0 != alpha.refusal && !alpha.appends.isEmpty())
             {
                 alpha.refusal = 0;
-                alpha.giveLife(market.id(), 7);
+                alpha.assignIncarnation(market.id(), 7);
             }
         };
 
@@ -499,13 +499,13 @@ class ChangeOfOwnerTest
         rig.append(market, 8);
         alpha.doWork();
         alpha.outcome(FakeNode.REFUSED, FakeNode.CLIENT_REPLACED, 1, market.id());
-        rig.pass(100);
+        rig.pollFor(100);
 
         assertEquals(RefusalCode.CLIENT_REPLACED, rig.outcomes.get(0).code());
         final BelayException ex = assertThrows(BelayException.class, () -> rig.append(market, 8));
         assertEquals(BelayException.Code.REPLACED, ex.code());
         assertTrue(ex.getMessage().contains("a later process with the same client id"), ex::getMessage);
-        alpha.giveLife(market.id(), 9);
+        alpha.assignIncarnation(market.id(), 9);
         rig.client.poll();
         assertThrows(BelayException.class, () -> rig.append(market, 8), "an answer that was late changes nothing");
         assertEquals(1, alpha.appends.size());
@@ -516,19 +516,19 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         beta.refusal = FakeNode.NO_QUORUM;
         rig.append(market, 8);
         rig.append(market, 8);
-        passOn(beta);
+        handOverTo(beta);
         alpha.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 1, market.id());
-        rig.pass(100);
+        rig.pollFor(100);
         assertTrue(beta.appends.size() > 3, "tries " + beta.appends.size());
         assertEquals(List.of(1L), sequences(beta).stream().distinct().toList());
         assertEquals(Market.TRY_LATER, rig.append(market, 8), "it would overtake");
 
         beta.refusal = 0;
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(List.of(1L, 2L), rig.outcomes.stream().map(Outcome::clientSequence).toList());
         assertTrue(rig.outcomes.stream().allMatch(Outcome::isDurable));
@@ -541,7 +541,7 @@ class ChangeOfOwnerTest
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(2_000_000_000L);
         final Market market = rig.connect().market();
         rig.append(market, 8);
-        rig.pass(100);
+        rig.pollFor(100);
         rig.append(market, 8);
         rig.append(market, 8);
         alpha.doWork();
@@ -551,7 +551,7 @@ class ChangeOfOwnerTest
             alpha.outcome(FakeNode.REFUSED, FakeNode.NO_QUORUM, sequence, market.id());
         }
 
-        rig.pass(1_950);
+        rig.pollFor(1_950);
 
         assertEquals(List.of(1L), rig.outcomes.stream().map(Outcome::clientSequence).toList());
         assertEquals(List.of(1L, 2L), sequences(alpha));
@@ -571,9 +571,9 @@ class ChangeOfOwnerTest
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.NO_QUORUM;
 
-        rig.pass(2_100);
+        rig.pollFor(2_100);
 
-        assertEquals(List.of("UNKNOWN NONE", "REFUSED NO_QUORUM"), endings());
+        assertEquals(List.of("UNKNOWN NONE", "REFUSED NO_QUORUM"), outcomeCodes());
         alpha.refusal = 0;
         assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
     }
@@ -584,11 +584,11 @@ class ChangeOfOwnerTest
         final Market market = appendToANodeThatStartsAgain();
         alpha.answersAtOnce = true;
         alpha.refusal = FakeNode.TOO_OLD;
-        rig.pass(30);
+        rig.pollFor(30);
         rig.append(market, 8);
-        rig.pass(5);
+        rig.pollFor(5);
 
-        assertEquals(List.of("UNKNOWN TOO_OLD", "REFUSED TOO_OLD"), endings());
+        assertEquals(List.of("UNKNOWN TOO_OLD", "REFUSED TOO_OLD"), outcomeCodes());
     }
 
     @Test
@@ -615,10 +615,10 @@ class ChangeOfOwnerTest
         rig.context.outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
         rig.append(market, 8);
-        rig.isNodeAsleep = true;
-        rig.pass(5_000);
-        rig.isNodeAsleep = false;
-        rig.pass(10);
+        rig.isNodePaused = true;
+        rig.pollFor(5_000);
+        rig.isNodePaused = false;
+        rig.pollFor(10);
 
         assertTrue(alpha.openedMarkets.size() < 60, alpha.openedMarkets.size() + " questions");
     }
@@ -629,7 +629,7 @@ class ChangeOfOwnerTest
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
         FakeNode owner = alpha;
-        FakeNode next = rig.beside("beta");
+        FakeNode next = rig.addNode("beta");
         alpha.answersAtOnce = true;
         for (int i = 1; i <= 20; i++)
         {
@@ -637,13 +637,13 @@ class ChangeOfOwnerTest
             next.isOwner = true;
             owner.isOwner = false;
             rig.append(market, 8);
-            rig.pass(20);
+            rig.pollFor(20);
             assertEquals(i, rig.outcomes.size(), "20 ms after hand-over " + i);
 
             final FakeNode former = owner;
             owner = next;
             next = former;
-            rig.pass(117);
+            rig.pollFor(117);
         }
     }
 
@@ -652,15 +652,15 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         rig.append(market, 8);
-        rig.isNodeAsleep = true; // A killed node's streams remain until the driver notices.
-        rig.pass(1_000);
+        rig.isNodePaused = true; // A killed node's streams remain until the driver notices.
+        rig.pollFor(1_000);
         assertEquals(0, beta.appends.size());
 
         beta.isOwner = true;
         beta.epoch = 6;
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(List.of(1L), sequences(beta));
         assertTrue(rig.outcomes.get(0).isDurable());
@@ -672,14 +672,14 @@ class ChangeOfOwnerTest
     {
         rig.context.resendBufferLength(10_000).outcomeTimeoutNs(60_000_000_000L);
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         rig.append(market, 8);
-        rig.isNodeAsleep = true;
-        rig.pass(300);
+        rig.isNodePaused = true;
+        rig.pollFor(300);
 
         beta.isOwner = true;
         beta.epoch = 6;
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertEquals(List.of(1L), sequences(beta));
     }
@@ -690,18 +690,18 @@ class ChangeOfOwnerTest
         final Market market = rig.connect().market();
         alpha.answersAtOnce = true;
         rig.append(market, 8);
-        rig.isNodeAsleep = true; // For ten seconds, a killed node looks like a paused one.
-        rig.pass(3_000);
+        rig.isNodePaused = true; // For ten seconds, a killed node looks like a paused one.
+        rig.pollFor(3_000);
         assertTrue(rig.outcomes.get(0).isUnknown());
 
         final BelayException ex = assertThrows(BelayException.class, () -> rig.append(market, 8));
         assertEquals(BelayException.Code.NODE_LOST, ex.code());
         assertTrue(ex.getMessage().contains("node 'alpha' is unresponsive"), ex::getMessage);
-        rig.isNodeAsleep = false;
-        rig.pass(200);
+        rig.isNodePaused = false;
+        rig.pollFor(200);
 
         assertEquals(2, rig.append(market, 8));
-        rig.pass(1);
+        rig.pollFor(1);
         assertTrue(rig.outcomes.get(1).isDurable());
     }
 
@@ -711,9 +711,9 @@ class ChangeOfOwnerTest
     {
         final Market market = rig.connect().market();
         rig.append(market, 8);
-        rig.isNodeAsleep = true;
+        rig.isNodePaused = true;
         rig.nodes.available.clear();
-        rig.pass(3_000);
+        rig.pollFor(3_000);
 
         assertEquals(
             BelayException.Code.NODE_LOST, assertThrows(BelayException.class, () -> rig.append(market, 8)).code());
@@ -723,9 +723,9 @@ class ChangeOfOwnerTest
     void shouldContinueWithRestartedNode()
     {
         final Market market = appendToANodeThatStartsAgain();
-        rig.pass(5);
+        rig.pollFor(5);
         alpha.answersAtOnce = true;
-        rig.pass(20);
+        rig.pollFor(20);
 
         assertTrue(rig.outcomes.get(0).isDurable());
         assertEquals(List.of(1L, 1L), sequences(alpha));
@@ -737,9 +737,9 @@ class ChangeOfOwnerTest
     {
         rig.connect().market();
         rig.streams.die(alpha.responses, 0);
-        rig.isNodeAsleep = true;
-        rig.pass(5);
-        rig.onIdle = () -> rig.isNodeAsleep = false;
+        rig.isNodePaused = true;
+        rig.pollFor(5);
+        rig.onIdle = () -> rig.isNodePaused = false;
 
         final Market another = rig.client.market("ETH-USD");
 
@@ -751,13 +751,13 @@ class ChangeOfOwnerTest
     void shouldAwaitTheOutcomeOfTheNewOwner()
     {
         final Market market = rig.connect().market();
-        final FakeNode beta = rig.beside("beta");
+        final FakeNode beta = rig.addNode("beta");
         rig.onIdle = () ->
         {
             if (alpha.isOwner && 1 == alpha.appends.size())
             {
                 alpha.outcome(FakeNode.UNKNOWN, FakeNode.NOT_OWNER, 1, market.id());
-                passOn(beta);
+                handOverTo(beta);
             }
         };
 
@@ -780,12 +780,12 @@ class ChangeOfOwnerTest
         return market;
     }
 
-    private List<String> endings()
+    private List<String> outcomeCodes()
     {
         return rig.outcomes.stream().map((outcome) -> outcome.kind() + " " + outcome.code()).toList();
     }
 
-    private void passOn(final FakeNode beta)
+    private void handOverTo(final FakeNode beta)
     {
         alpha.isOwner = false;
         beta.isOwner = true;

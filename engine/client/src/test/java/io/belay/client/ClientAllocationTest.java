@@ -82,7 +82,7 @@ class ClientAllocationTest
     {
         if (sequence < 0)
         {
-            throw new AssertionError("no room");
+            throw new AssertionError("unexpected back pressure");
         }
     }
 }

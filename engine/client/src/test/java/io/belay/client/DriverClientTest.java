@@ -125,14 +125,14 @@ class DriverClientTest
     @Test
     void shouldNotSpinWhileNoNodeResponds()
     {
-        requireRest(BelayException.Code.NO_NODE);
+        assertWaitsWithoutSpinning(BelayException.Code.NO_NODE);
 
         node = new FakeNode(nodeStreams, "alpha", FakeNode.APPEND_STREAM_ID); // It never responds.
         announce("alpha", FakeNode.APPEND_STREAM_ID);
-        requireRest(BelayException.Code.TIMEOUT);
+        assertWaitsWithoutSpinning(BelayException.Code.TIMEOUT);
     }
 
-    private void requireRest(final BelayException.Code code)
+    private void assertWaitsWithoutSpinning(final BelayException.Code code)
     {
         final long timeoutNs = 600_000_000;
         final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -243,7 +243,7 @@ class DriverClientTest
             assertTrue(outcomes.get(0).isUnknown());
 
             // The node loses the driver too, and its streams may end before the client has detected the loss.
-            Await.until("word of the driver", () ->
+            Await.until("the client detects the loss of the driver", () ->
             {
                 client.poll();
 

@@ -35,9 +35,7 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 
-/**
- * The node's side of a client's conversation, which says what the test tells it to.
- */
+/** The node's side of the client protocol. A test sets the fields to script its responses. */
 final class FakeNode implements MessageHandler, SourceListener
 {
     static final int APPEND_STREAM_ID = 9;
@@ -60,7 +58,7 @@ final class FakeNode implements MessageHandler, SourceListener
     }
 
     final List<Received> appends = new ArrayList<>();
-    /** How many appends each AppendBatch held. */
+    /** The number of appends in each AppendBatch. */
     final List<Integer> batches = new ArrayList<>();
     final List<String> openedMarkets = new ArrayList<>();
     final Deque<Integer> sessionCodes = new ArrayDeque<>();
@@ -68,11 +66,11 @@ final class FakeNode implements MessageHandler, SourceListener
     final UnsafeBuffer message = new UnsafeBuffer(new byte[512]);
     int frameLengthMax = 4096;
     int windowMax = 1024;
-    /** What it announces; null for a released node, which takes the probe for a market. */
+    /** The features that the node announces. With null it acts as an older release, which treats the probe as a market. */
     Long features = Features.APPEND_BATCH;
-    /** What the client has announced. */
+    /** The features that the client has announced. */
     final List<Long> clientFeatures = new ArrayList<>();
-    /** How many markets were opened when the client asked for the early word; -1 while it has not. */
+    /** The number of markets that were open when the client requested early acknowledgements, or -1 until it does. */
     int openedBeforeHeldRequest = -1;
     boolean isSilent;
     boolean answersAtOnce;
@@ -86,25 +84,25 @@ final class FakeNode implements MessageHandler, SourceListener
 
     final String name;
     final int appendStreamId;
-    /** Of the node that owns all markets, as far as this one knows. */
+    /** The name of the node that this node reports as the owner of all markets. */
     String owner = "beta";
     long epoch = 5;
     boolean isOwner = true;
-    /** Why appends are refused that are answered at once; 0 when they are durable. */
+    /** The refusal code for appends if {@link #answersAtOnce} is set, or 0 to report them as durable. */
     int refusal;
     long ownerTimeNs = 11;
 
-    /** That a client is given which has none yet. */
+    /** The incarnation that is assigned to a client that has none yet. */
     long incarnation = 7;
 
-    /** Highest that its markets hold of the client. */
+    /** The client's highest sequence, as reported when a market is opened. */
     long lastSequence;
 
-    /** Of the last append. */
+    /** The incarnation in the last append. */
     long appendedIncarnation;
     long refusalsSeen;
 
-    private long askingSessionId;
+    private long lastSessionId;
     private final Streams streams;
     private final InboundStream requests;
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -150,7 +148,7 @@ final class FakeNode implements MessageHandler, SourceListener
             case CloseSessionDecoder.TEMPLATE_ID -> clientHasLeft = true;
             case CommandRequestDecoder.TEMPLATE_ID ->
             {
-                // Operators are not answered.
+                // Operator commands get no response.
             }
             default -> throw new AssertionError("template " + header.templateId());
         }
@@ -161,7 +159,7 @@ final class FakeNode implements MessageHandler, SourceListener
     @Override
     public void onSourceAvailable(final int sourceId)
     {
-        // Clients introduce themselves.
+        // A session begins with OpenSession.
     }
 
     @Override
@@ -218,7 +216,7 @@ final class FakeNode implements MessageHandler, SourceListener
         if (answersAtOnce &&
             !outcome(0 == code ? DURABLE : REFUSED, code, append.clientSequence(), append.marketId()))
         {
-            return false; // It comes again when there is room for the outcome.
+            return false; // Back pressure: the append is delivered again.
         }
         if (keepsAppends)
         {
@@ -266,7 +264,7 @@ final class FakeNode implements MessageHandler, SourceListener
     void durableRange(final long firstSequence, final int count, final long marketId)
     {
         encodeOutcome(DURABLE, 0, firstSequence, marketId);
-        answer(range.wrapAndApplyHeader(message, 0, headerEncoder).appendCount(count).limit());
+        respond(range.wrapAndApplyHeader(message, 0, headerEncoder).appendCount(count).limit());
     }
 
     private void onOpenSession(final OpenSessionDecoder open)
@@ -289,21 +287,21 @@ final class FakeNode implements MessageHandler, SourceListener
             .frameLengthMax(frameLengthMax).windowMax(windowMax).nodeId(1).nodeName(name);
         message.putByte(
             MessageHeaderEncoder.ENCODED_LENGTH + SessionOpenedEncoder.codeEncodingOffset(), nextOf(sessionCodes));
-        answer(opened.limit());
+        respond(opened.limit());
     }
 
     /** Sends features to the session that has last opened a market. */
     void announce(final long bits)
     {
-        answer(new SessionFeaturesEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
-            .clientSession(askingSessionId).features(bits).limit());
+        respond(new SessionFeaturesEncoder().wrapAndApplyHeader(message, 0, headerEncoder)
+            .clientSession(lastSessionId).features(bits).limit());
     }
 
     private void onOpenMarket(final OpenMarketDecoder open)
     {
         final long correlationId = open.correlationId();
         final long marketId = open.marketId();
-        askingSessionId = open.clientSession();
+        lastSessionId = open.clientSession();
         if (MarketId.NONE == marketId && null != features)
         {
             announce(features);
@@ -336,7 +334,7 @@ final class FakeNode implements MessageHandler, SourceListener
             .correlationId(correlationId).marketId(marketId + answeredMarketOffset).epoch(epoch).w((short)2)
             .ownerNodeId(2).incarnation(number).lastSequence(lastSequence).ownerName(ownerName);
         message.putByte(MessageHeaderEncoder.ENCODED_LENGTH + MarketOpenedEncoder.codeEncodingOffset(), code);
-        answer(opened.limit());
+        respond(opened.limit());
     }
 
     /** Tells the client which node is about to take the market over. */
@@ -345,24 +343,24 @@ final class FakeNode implements MessageHandler, SourceListener
         marketOpened(0, marketId, (byte)0, incarnation, nextOwner);
     }
 
-    /** Tells the client, unasked, which of its lives it is. */
-    void giveLife(final long marketId, final long number)
+    /** Sends an unsolicited MarketOpened that assigns an incarnation to the client. */
+    void assignIncarnation(final long marketId, final long number)
     {
         marketOpened(0, marketId, number);
     }
 
     /**
-     * Sends an answer, as often as it takes: the stream may not be connected yet, and one that is has no room until the
-     * driver has set its limit.
+     * Sends a response, and retries until the stream accepts it. The stream may not be connected yet, and a connected one is back
+     * pressured until the driver has set its limit.
      */
-    private void answer(final int length)
+    private void respond(final int length)
     {
         final long deadlineNs = System.nanoTime() + ANSWER_TIMEOUT_NS;
         while (!send(length))
         {
             if (System.nanoTime() - deadlineNs > 0)
             {
-                throw new AssertionError("client does not listen");
+                throw new AssertionError("timed out sending a response to the client");
             }
             Thread.onSpinWait();
         }

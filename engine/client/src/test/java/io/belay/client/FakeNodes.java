@@ -12,9 +12,7 @@ import io.belay.transport.Nodes;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 
-/**
- * The nodes that show themselves to a client, over streams in memory.
- */
+/** The nodes that a client can discover, connected by in-memory streams. */
 final class FakeNodes implements Nodes
 {
     private static final int RESPONSE_STREAM_ID = 0x4000_0001;
@@ -31,7 +29,7 @@ final class FakeNodes implements Nodes
         this.streams = streams;
     }
 
-    NodeCounter show(final String name, final int appendStreamId)
+    NodeCounter register(final String name, final int appendStreamId)
     {
         final NodeCounter node = new NodeCounter(1, appendStreamId, name, 1 + available.size() + opened.size());
         available.removeIf((other) -> name.equals(other.nodeName()));

@@ -17,13 +17,13 @@ class HeldHandlerTest
 
     private final SessionRig rig = new SessionRig();
     private final FakeNode node = rig.node;
-    private final List<String> words = new ArrayList<>();
+    private final List<String> callbacks = new ArrayList<>();
 
     private Market connect()
     {
         rig.context
-            .heldHandler((held) -> words.add("held " + held.clientSequence() + " as " + held.txid()))
-            .outcomeHandler((outcome) -> words.add(outcome.kind() + " " + outcome.clientSequence()));
+            .heldHandler((held) -> callbacks.add("held " + held.clientSequence() + " as " + held.txid()))
+            .outcomeHandler((outcome) -> callbacks.add(outcome.kind() + " " + outcome.clientSequence()));
 
         return rig.connect().market();
     }
@@ -46,7 +46,7 @@ class HeldHandlerTest
         node.held(sequence, MarketId.of("ETH-USD"));
 
         assertEquals(0, rig.client.poll());
-        assertEquals(List.of(), words);
+        assertEquals(List.of(), callbacks);
     }
 
     @Test
@@ -59,7 +59,7 @@ class HeldHandlerTest
 
         rig.client.poll();
 
-        assertEquals(List.of("REFUSED 1", "UNKNOWN 2"), words);
+        assertEquals(List.of("REFUSED 1", "UNKNOWN 2"), callbacks);
     }
 
     @Test
@@ -104,11 +104,11 @@ class HeldHandlerTest
 
         node.held(sequence, BTC);
         node.held(sequence, BTC);
-        assertEquals(1, rig.client.await(SessionRig.MILLISECOND_NS), "who waits comes back for the early word");
+        assertEquals(1, rig.client.await(SessionRig.MILLISECOND_NS), "await returns on an early acknowledgement");
         node.durable(sequence, BTC);
         rig.client.poll();
 
-        assertEquals(List.of("held 1 as 1001", "DURABLE 1"), words);
+        assertEquals(List.of("held 1 as 1001", "DURABLE 1"), callbacks);
     }
 
     @Test
@@ -123,7 +123,7 @@ class HeldHandlerTest
             expected.addAll(List.of("held " + i + " as " + (1000 + i), "DURABLE " + i));
         }
 
-        assertEquals(expected, words);
+        assertEquals(expected, callbacks);
     }
 
     @Test
@@ -152,7 +152,7 @@ class HeldHandlerTest
         node.durable(1, BTC);
         rig.client.poll();
 
-        assertEquals(List.of("UNKNOWN 1", "held 1 as 1001", "DURABLE 1"), words);
+        assertEquals(List.of("UNKNOWN 1", "held 1 as 1001", "DURABLE 1"), callbacks);
     }
 
     @Test
@@ -172,6 +172,6 @@ class HeldHandlerTest
         assertTrue(market.appendAndAwait(rig.bytes, 0, 1).isDurable());
 
         assertEquals(2, node.appends.size());
-        assertEquals(List.of("held 1 as 1001"), words);
+        assertEquals(List.of("held 1 as 1001"), callbacks);
     }
 }

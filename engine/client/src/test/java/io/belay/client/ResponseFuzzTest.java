@@ -49,9 +49,9 @@ class ResponseFuzzTest
                 0 == random.nextInt(8) ? damage.anySample() : SampleMessages.of(SAMPLES[random.nextInt(4)]));
             try
             {
-                final String alone = told(new UnsafeBuffer(message), 0, message.length);
-                assertEquals(alone, toldAmong(message, (byte)0));
-                assertEquals(alone, toldAmong(message, (byte)-1));
+                final String alone = decode(new UnsafeBuffer(message), 0, message.length);
+                assertEquals(alone, decodeInBuffer(message, (byte)0));
+                assertEquals(alone, decodeInBuffer(message, (byte)-1));
 
                 return "invalid".equals(alone);
             }
@@ -62,24 +62,24 @@ class ResponseFuzzTest
         });
     }
 
-    private static String toldAmong(final byte[] message, final byte filler)
+    private static String decodeInBuffer(final byte[] message, final byte filler)
     {
         final byte[] stream = new byte[message.length + 2 * MARGIN];
         Arrays.fill(stream, filler);
         System.arraycopy(message, 0, stream, MARGIN, message.length);
 
-        return told(new UnsafeBuffer(stream), MARGIN, message.length);
+        return decode(new UnsafeBuffer(stream), MARGIN, message.length);
     }
 
     /** Describes the callbacks for a message, or that it was counted as invalid. */
-    private static String told(final UnsafeBuffer buffer, final int offset, final int length)
+    private static String decode(final UnsafeBuffer buffer, final int offset, final int length)
     {
-        final List<String> heard = new ArrayList<>();
-        final ResponseAdapter adapter = new ResponseAdapter(new Hearing(heard), () -> 0);
-        assertTrue(adapter.onMessage(buffer, offset, length, 1), "it would come again for ever");
-        assertEquals(1, heard.size() + adapter.invalidCount());
+        final List<String> callbacks = new ArrayList<>();
+        final ResponseAdapter adapter = new ResponseAdapter(new RecordingListener(callbacks), () -> 0);
+        assertTrue(adapter.onMessage(buffer, offset, length, 1), "the message would be redelivered forever");
+        assertEquals(1, callbacks.size() + adapter.invalidCount());
 
-        return heard.isEmpty() ? "invalid" : heard.get(0);
+        return callbacks.isEmpty() ? "invalid" : callbacks.get(0);
     }
 
     @Test
@@ -94,10 +94,10 @@ class ResponseFuzzTest
                 rig.append(market, 20);
             }
 
-            final Set<Long> saidDurable = new HashSet<>();
+            final Set<Long> reportedDurable = new HashSet<>();
             for (int i = 0; i < MESSAGES; i++)
             {
-                say(rig, market, random, saidDurable);
+                sendResponse(rig, market, random, reportedDurable);
                 rig.client.poll();
             }
 
@@ -107,15 +107,15 @@ class ResponseFuzzTest
             assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), sequences);
             for (final Outcome outcome : rig.outcomes)
             {
-                assertTrue(!outcome.isDurable() || saidDurable.contains(outcome.clientSequence()), outcome::toString);
+                assertTrue(!outcome.isDurable() || reportedDurable.contains(outcome.clientSequence()), outcome::toString);
             }
 
             return invalid > 0;
         });
     }
 
-    private static void say(
-        final SessionRig rig, final Market market, final Random random, final Set<Long> saidDurable)
+    private static void sendResponse(
+        final SessionRig rig, final Market market, final Random random, final Set<Long> reportedDurable)
     {
         byte[] message = SampleMessages.of(SAMPLES[random.nextInt(3)]);
         if (random.nextBoolean())
@@ -125,24 +125,24 @@ class ResponseFuzzTest
                 rig.node.message.byteArray(), MessageHeaderDecoder.ENCODED_LENGTH + OutcomeDecoder.BLOCK_LENGTH);
         }
 
-        final byte[] said = new MessageCorruptor(random).of(message);
-        final UnsafeBuffer buffer = new UnsafeBuffer(said);
-        if (said.length >= MessageHeaderDecoder.ENCODED_LENGTH + OutcomeDecoder.BLOCK_LENGTH &&
+        final byte[] corrupted = new MessageCorruptor(random).of(message);
+        final UnsafeBuffer buffer = new UnsafeBuffer(corrupted);
+        if (corrupted.length >= MessageHeaderDecoder.ENCODED_LENGTH + OutcomeDecoder.BLOCK_LENGTH &&
             OutcomeDecoder.TEMPLATE_ID == new MessageHeaderDecoder().wrap(buffer, 0).templateId())
         {
             final OutcomeDecoder outcome = new OutcomeDecoder().wrap(
                 buffer, MessageHeaderDecoder.ENCODED_LENGTH, OutcomeDecoder.BLOCK_LENGTH, 0);
             if (0 == outcome.kindRaw())
             {
-                saidDurable.add(outcome.clientSequence());
+                reportedDurable.add(outcome.clientSequence());
             }
         }
 
-        assertTrue(rig.node.responses.offer(buffer, 0, said.length));
+        assertTrue(rig.node.responses.offer(buffer, 0, corrupted.length));
     }
 
     /** Records each callback. */
-    private record Hearing(List<String> heard) implements ResponseAdapter.Listener
+    private record RecordingListener(List<String> callbacks) implements ResponseAdapter.Listener
     {
         @Override
         public boolean onSessionOpened(
@@ -154,7 +154,7 @@ class ResponseFuzzTest
             final long windowMax,
             final String nodeName)
         {
-            return heard.add("session " + code + ' ' + correlationId + ' ' + sessionId + ' ' + clientId + ' ' +
+            return callbacks.add("session " + code + ' ' + correlationId + ' ' + sessionId + ' ' + clientId + ' ' +
                 frameLengthMax + ' ' + windowMax + ' ' + nodeName);
         }
 
@@ -168,7 +168,7 @@ class ResponseFuzzTest
             final long incarnation,
             final long lastSequence)
         {
-            return heard.add("market " + code + ' ' + correlationId + ' ' + marketId + ' ' + epoch + ' ' + ownerName);
+            return callbacks.add("market " + code + ' ' + correlationId + ' ' + marketId + ' ' + epoch + ' ' + ownerName);
         }
 
         @Override
@@ -180,7 +180,7 @@ class ResponseFuzzTest
         @Override
         public boolean onOutcome(final OutcomeDecoder decoder, final int index, final long nowNs)
         {
-            return index > 0 || heard.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
+            return index > 0 || callbacks.add("outcome " + decoder.kindRaw() + ' ' + decoder.codeRaw() + ' ' + decoder.w() + ' ' +
                 decoder.marketId() + ' ' + decoder.clientSequence() + ' ' + decoder.epoch() + ' ' + decoder.txid() +
                 ' ' + decoder.hlc() + ' ' + decoder.outcomeTimeNs() + ' ' + decoder.repeatedRaw());
         }
@@ -188,31 +188,31 @@ class ResponseFuzzTest
         @Override
         public boolean onFeatures(final SessionFeaturesDecoder decoder)
         {
-            return heard.add("features " + decoder.clientSession() + " " + decoder.features());
+            return callbacks.add("features " + decoder.clientSession() + " " + decoder.features());
         }
 
         @Override
         public boolean onHeld(final HeldDecoder decoder)
         {
-            return heard.add("held " + decoder.marketId() + " " + decoder.clientSequence() + " " + decoder.txid());
+            return callbacks.add("held " + decoder.marketId() + " " + decoder.clientSequence() + " " + decoder.txid());
         }
 
         @Override
         public boolean onCommandResponse(final CommandAnswerDecoder decoder)
         {
-            return heard.add("command " + decoder.code() + ' ' + decoder.correlationId() + ' ' + Change.of(decoder));
+            return callbacks.add("command " + decoder.code() + ' ' + decoder.correlationId() + ' ' + Change.of(decoder));
         }
 
         @Override
         public boolean onSnapshotResponse(final DirectBuffer buffer, final int offset, final int length)
         {
-            return heard.add("snapshot " + length);
+            return callbacks.add("snapshot " + length);
         }
 
         @Override
         public boolean onSessionClosed(final RefusalCode code, final long sessionId)
         {
-            return heard.add("closed " + code + ' ' + sessionId);
+            return callbacks.add("closed " + code + ' ' + sessionId);
         }
     }
 }

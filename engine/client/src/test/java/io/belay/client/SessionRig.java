@@ -10,8 +10,8 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client and a scripted node over streams in memory, on one thread: whenever the client waits, the node works and
- * the clock moves on by a millisecond.
+ * A client and a scripted node on one thread, connected by in-memory streams. Whenever the client idles, the clock advances by a
+ * millisecond and the node runs a duty cycle.
  */
 final class SessionRig
 {
@@ -31,7 +31,7 @@ final class SessionRig
         .idleStrategy(new Idling())
         .outcomeHandler((outcome) -> outcomes.add(outcome.copy()));
     long nowNs = 50 * MILLISECOND_NS;
-    boolean isNodeAsleep;
+    boolean isNodePaused;
     Runnable onIdle = () -> {};
     OutboundStream requests;
     BelayClient client;
@@ -41,28 +41,28 @@ final class SessionRig
         context.park = this::park;
         final ResponseStreamMonitor source = new ResponseStreamMonitor();
         final NodeConnection connection =
-            nodes.open(nodes.show("alpha", FakeNode.APPEND_STREAM_ID), source);
+            nodes.open(nodes.register("alpha", FakeNode.APPEND_STREAM_ID), source);
         requests = connection.requests();
         client = BelayClient.open(context, () -> nowNs, nodes, connection, source, context.connectTimeoutNs);
 
         return this;
     }
 
-    /** Another node of this machine, which owns nothing yet and answers at once. */
-    FakeNode beside(final String name)
+    /** Adds another node on the same host. It owns no market, and responds to appends immediately. */
+    FakeNode addNode(final String name)
     {
         final FakeNode other = new FakeNode(streams, name, FakeNode.APPEND_STREAM_ID + 1 + others.size());
         other.isOwner = false;
         other.answersAtOnce = true;
         other.owner = node.name;
         others.add(other);
-        nodes.show(name, other.appendStreamId);
+        nodes.register(name, other.appendStreamId);
 
         return other;
     }
 
-    /** Some milliseconds, in which the caller does nothing but poll. */
-    void pass(final int milliseconds)
+    /** Polls the client while the clock advances. */
+    void pollFor(final int milliseconds)
     {
         for (int i = 0; i < milliseconds; i++)
         {
@@ -92,7 +92,7 @@ final class SessionRig
 
     private void work()
     {
-        if (!isNodeAsleep)
+        if (!isNodePaused)
         {
             node.doWork();
         }
@@ -118,7 +118,7 @@ final class SessionRig
         @Override
         public void reset()
         {
-            // Nothing is kept.
+            // There is no state to reset.
         }
     }
 }

@@ -4,9 +4,7 @@ import io.belay.transport.NodeCounter;
 import io.belay.transport.Nodes;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * Opens clients of production in a simulated world, where nodes are no processes and time is no clock's.
- */
+/** Opens real clients with the simulator's nodes and clock. */
 public final class SimulatedClients
 {
     private SimulatedClients()
@@ -16,13 +14,13 @@ public final class SimulatedClients
     /**
      * Connects as {@link BelayClient#connect} does.
      *
-     * @param context     of the client, with an idle strategy that moves the world on.
-     * @param isNewClient whether no process has used its id before.
-     * @param clock       of the world.
-     * @param nodes       of the client's machine.
-     * @param node        to connect to.
-     * @return the client; the caller closes it.
-     * @throws BelayException when the node does not take it in time.
+     * @param context the client's context, whose idle strategy must advance the simulation.
+     * @param isNewClient whether the client id has never been used.
+     * @param clock the simulated clock.
+     * @param nodes the nodes on the client's machine.
+     * @param node the node to connect to.
+     * @return the client, which the caller must close.
+     * @throws BelayException if the node does not accept the session in time.
      */
     public static BelayClient open(
         final BelayClient.Context context,

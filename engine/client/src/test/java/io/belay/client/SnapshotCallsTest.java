@@ -38,7 +38,7 @@ class SnapshotCallsTest
     }
 
     private final MemoryStreams streams = new MemoryStreams();
-    private final FakeIntake node = new FakeIntake(streams);
+    private final FakeSnapshotReceiver node = new FakeSnapshotReceiver(streams);
     private final OutboundStream requests = streams.outbound("aeron:ipc", 10);
     private final InboundStream responses = streams.inbound("aeron:ipc", 11, new ResponseStreamMonitor());
     private final List<Boolean> answers = new ArrayList<>();
@@ -110,7 +110,7 @@ class SnapshotCallsTest
     @Test
     void shouldReportUnknownWhenNodeIsLost()
     {
-        onIdle = () -> isUsable = node.taken.size() < 100_000;
+        onIdle = () -> isUsable = node.received.size() < 100_000;
 
         assertEquals(SnapshotResult.UNKNOWN, store(BYTES, 60 * SECOND_NS).result());
         assertThrows(BelayException.class, () -> store(BYTES, 60 * SECOND_NS));
@@ -149,20 +149,20 @@ class SnapshotCallsTest
     void shouldStoreFileAndReportProgress() throws Exception
     {
         final Path file = Files.write(directory.resolve("state"), BYTES);
-        final List<Long> told = new ArrayList<>();
+        final List<Long> progress = new ArrayList<>();
         try (SnapshotBytes bytes = SnapshotBytes.of(file))
         {
             final SnapshotOutcome outcome = calls.store(
-                7, 1042, bytes, 60 * SECOND_NS, (takenLength, totalLength) -> told.add(takenLength));
+                7, 1042, bytes, 60 * SECOND_NS, (takenLength, totalLength) -> progress.add(takenLength));
 
             assertEquals(new SnapshotOutcome(SnapshotResult.STORED, 1042, BYTES.length, hex(BYTES), ""), outcome);
         }
 
-        assertArrayEquals(BYTES, node.taken.toByteArray());
+        assertArrayEquals(BYTES, node.received.toByteArray());
         assertEquals(hex(BYTES), HexFormat.of().formatHex(node.sha256));
-        assertEquals(0, told.get(0));
-        assertEquals(told.stream().sorted().toList(), told);
-        assertTrue(told.size() > 10, "told: " + told);
+        assertEquals(0, progress.get(0));
+        assertEquals(progress.stream().sorted().toList(), progress);
+        assertTrue(progress.size() > 10, "told: " + progress);
         assertTrue(node.windowMax <= SnapshotUpload.WINDOW_LENGTH + SnapshotUpload.CHUNK_LENGTH_MAX);
     }
 
@@ -183,7 +183,7 @@ class SnapshotCallsTest
             final SnapshotOutcome outcome = store(BYTES, 600 * SECOND_NS);
 
             assertTrue(outcome.isStored(), "seed " + seed + ": " + outcome);
-            assertArrayEquals(BYTES, node.taken.toByteArray(), "seed " + seed);
+            assertArrayEquals(BYTES, node.received.toByteArray(), "seed " + seed);
             assertEquals(hex(BYTES), HexFormat.of().formatHex(node.sha256), "seed " + seed);
         }
     }
@@ -193,15 +193,15 @@ class SnapshotCallsTest
     {
         onIdle = () ->
         {
-            if (node.taken.size() > 500_000 && node.putCount < 1_000)
+            if (node.received.size() > 500_000 && node.putCount < 1_000)
             {
                 node.putCount = 1_000;
-                node.taken.reset();
+                node.received.reset();
             }
         };
 
         assertTrue(store(BYTES, 60 * SECOND_NS).isStored());
-        assertArrayEquals(BYTES, node.taken.toByteArray());
+        assertArrayEquals(BYTES, node.received.toByteArray());
         assertEquals(hex(BYTES), HexFormat.of().formatHex(node.sha256));
     }
 

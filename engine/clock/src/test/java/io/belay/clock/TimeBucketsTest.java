@@ -44,10 +44,10 @@ class TimeBucketsTest
             final long durationNs = random.nextLong(1L << random.nextInt(1, 36));
             times.record(durationNs);
             times.record(Long.MAX_VALUE); // Otherwise the exact maximum would be reported.
-            final long toldNs = times.percentileNs(50);
-            assertTrue(toldNs >= durationNs, () -> durationNs + " is told as " + toldNs + ", seed " + seed);
-            assertTrue(toldNs <= Math.max(1024, durationNs + durationNs / 8),
-                () -> durationNs + " is told as " + toldNs + ", seed " + seed);
+            final long reportedNs = times.percentileNs(50);
+            assertTrue(reportedNs >= durationNs, () -> durationNs + " is reported as " + reportedNs + ", seed " + seed);
+            assertTrue(reportedNs <= Math.max(1024, durationNs + durationNs / 8),
+                () -> durationNs + " is reported as " + reportedNs + ", seed " + seed);
         }
     }
 
@@ -71,9 +71,9 @@ class TimeBucketsTest
         for (final double percent : new double[]{0.01, 1, 50, 90, 99, 99.9})
         {
             final long exactNs = all[(int)Math.ceil(all.length * percent / 100) - 1];
-            final long toldNs = times.percentileNs(percent);
-            assertTrue(toldNs >= exactNs && toldNs <= exactNs + exactNs / 8,
-                () -> percent + "% is " + exactNs + ", told as " + toldNs + ", seed " + seed);
+            final long reportedNs = times.percentileNs(percent);
+            assertTrue(reportedNs >= exactNs && reportedNs <= exactNs + exactNs / 8,
+                () -> percent + "% is " + exactNs + ", reported as " + reportedNs + ", seed " + seed);
         }
     }
 

@@ -3,7 +3,7 @@ package io.belay.coordination;
 import io.belay.journal.EpochChain;
 import io.belay.sbe.wal.Alone;
 
-/** What journals say of a market that either node may go on with alone. */
+/** Builds epoch chains for a market whose coordinators decide which node may run degraded. */
 public final class Chains
 {
     private Chains()
@@ -11,11 +11,12 @@ public final class Chains
     }
 
     /**
-     * @param journalId        of the one with the lower id; it is the owner's.
-     * @param otherJournalId   of the other one, 0 when the owner is alone.
-     * @param establishedEpoch that they know.
-     * @param newestEpoch      that they know; when it is another one, it is not established, and names both.
-     * @return such a chain.
+     * Returns a chain in which the journal with the lower id is the owner's.
+     *
+     * @param journalId the id of one journal.
+     * @param otherJournalId the id of the other journal, or 0 if the owner has no standby.
+     * @param establishedEpoch the last established epoch.
+     * @param newestEpoch the newest epoch. If it is a different one, it has the same journals and is not established.
      */
     public static EpochChain of(
         final long journalId, final long otherJournalId, final long establishedEpoch, final long newestEpoch)

@@ -46,12 +46,13 @@ class CoordinatorArbiterTest
             }
         }
 
-        boolean asks(final long establishedEpoch, final long newestEpoch, final long journalId)
+        boolean requestPermit(final long establishedEpoch, final long newestEpoch, final long journalId)
         {
-            return asks(establishedEpoch, newestEpoch, journalId, ALPHA == journalId ? BETA : ALPHA);
+            return requestPermit(establishedEpoch, newestEpoch, journalId, ALPHA == journalId ? BETA : ALPHA);
         }
 
-        boolean asks(final long establishedEpoch, final long newestEpoch, final long journalId, final long otherJournalId)
+        boolean requestPermit(final long establishedEpoch, final long newestEpoch, final long journalId,
+            final long otherJournalId)
         {
             final EpochChain chain = Chains.of(journalId, otherJournalId, establishedEpoch, newestEpoch);
             arbiter.tryAcquirePermit(MARKET, journalId, chain);
@@ -61,11 +62,11 @@ class CoordinatorArbiterTest
         }
 
         /** Releases the permit in an epoch with two replicas. */
-        void rests(final long epoch, final long journalId, final long otherJournalId)
+        void releasePermit(final long epoch, final long journalId, final long otherJournalId)
         {
             arbiter.releasePermit(MARKET, journalId, Chains.of(journalId, otherJournalId, epoch, epoch));
             work();
-            group.carriedOutBy(1, 2);
+            group.appliedBy(1, 2);
             work();
         }
     }
@@ -79,10 +80,10 @@ class CoordinatorArbiterTest
     @BeforeEach
     void haveTwoDisks()
     {
-        alpha.rests(5, ALPHA, BETA);
-        beta.rests(5, BETA, ALPHA);
+        alpha.releasePermit(5, ALPHA, BETA);
+        beta.releasePermit(5, BETA, ALPHA);
         assertTrue(alpha.arbiter.isIdle() && beta.arbiter.isIdle());
-        group.carriedOutBy(1, 2, 3);
+        group.appliedBy(1, 2, 3);
     }
 
     /** Coordinators that have lost their disks, or that the other node does not use, cannot know whether it has run degraded. */
@@ -92,10 +93,10 @@ class CoordinatorArbiterTest
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));
         final Node again = new Node(2);
-        assertFalse(again.asks(5, 5, BETA));
-        group.carriedOutBy(1, 2, 3);
+        assertFalse(again.requestPermit(5, 5, BETA));
+        group.appliedBy(1, 2, 3);
 
-        assertFalse(again.asks(5, 5, BETA));
+        assertFalse(again.requestPermit(5, 5, BETA));
     }
 
     /** A node's first message about a market may be a request for the permit. */
@@ -105,8 +106,8 @@ class CoordinatorArbiterTest
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));
         final Node again = new Node(2);
-        again.asks(5, 5, BETA);
-        again.rests(5, BETA, ALPHA);
+        again.requestPermit(5, 5, BETA);
+        again.releasePermit(5, BETA, ALPHA);
 
         assertEquals(0, holder());
     }
@@ -114,95 +115,95 @@ class CoordinatorArbiterTest
     @Test
     void shouldGrantNoPermissionBeforeMajorityAppliesIt()
     {
-        assertFalse(alpha.asks(5, 5, ALPHA));
-        group.carriedOutBy(1);
+        assertFalse(alpha.requestPermit(5, 5, ALPHA));
+        group.appliedBy(1);
         assertTrue(state.isReportPending(2));
-        assertFalse(alpha.asks(5, 5, ALPHA));
+        assertFalse(alpha.requestPermit(5, 5, ALPHA));
 
-        group.carriedOutBy(2);
+        group.appliedBy(2);
         assertFalse(state.isReportPending(2));
-        assertTrue(alpha.asks(5, 5, ALPHA));
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
         assertEquals(1, holder());
     }
 
     @Test
     void shouldRefuseOtherNodeUntilMarketHasTwoReplicasAgain()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(alpha.asks(5, 5, ALPHA));
-        assertFalse(beta.asks(5, 6, BETA));
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
+        assertFalse(beta.requestPermit(5, 6, BETA));
 
-        beta.asks(7, 7, BETA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(beta.asks(7, 7, BETA));
-        assertFalse(alpha.asks(7, 7, ALPHA), "what it knows of its own right is old");
+        beta.requestPermit(7, 7, BETA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(beta.requestPermit(7, 7, BETA));
+        assertFalse(alpha.requestPermit(7, 7, ALPHA), "alpha's view of its permit is stale");
     }
 
     /** The standby returned, and died before an epoch with two replicas was established. */
     @Test
     void shouldGrantPermissionToAlreadyDegradedOwner()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(alpha.asks(5, 5, ALPHA));
-        alpha.asks(6, 7, ALPHA, 0);
-        group.carriedOutBy(1, 2, 3);
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
+        alpha.requestPermit(6, 7, ALPHA, 0);
+        group.appliedBy(1, 2, 3);
 
-        assertTrue(alpha.asks(6, 7, ALPHA, 0));
-        assertFalse(beta.asks(7, 7, BETA), "nor may the other one, should it know of more");
+        assertTrue(alpha.requestPermit(6, 7, ALPHA, 0));
+        assertFalse(beta.requestPermit(7, 7, BETA), "nor may the other one, should it know of more");
     }
 
     /** The node was down when it was replaced, so its journal does not record that. */
     @Test
     void shouldRefuseANodeThatWasReplaced()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(alpha.asks(5, 5, ALPHA));
-        alpha.rests(7, ALPHA, GAMMA);
-        beta.asks(5, 5, BETA);
-        group.carriedOutBy(1, 2, 3);
-        assertFalse(beta.asks(5, 5, BETA));
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
+        alpha.releasePermit(7, ALPHA, GAMMA);
+        beta.requestPermit(5, 5, BETA);
+        group.appliedBy(1, 2, 3);
+        assertFalse(beta.requestPermit(5, 5, BETA));
 
-        assertFalse(gamma.asks(7, 7, GAMMA, ALPHA));
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(gamma.asks(7, 7, GAMMA, ALPHA), "it holds all, and the other one has told the group of the market");
+        assertFalse(gamma.requestPermit(7, 7, GAMMA, ALPHA));
+        group.appliedBy(1, 2, 3);
+        assertTrue(gamma.requestPermit(7, 7, GAMMA, ALPHA), "gamma has all entries, and the market was reported");
     }
 
     /** The owner made this node its standby, and died before it could inform the coordinators. */
     @Test
     void shouldGrantPermissionToNodeUnknownToCoordinators()
     {
-        alpha.asks(5, 5, ALPHA);
-        gamma.asks(7, 7, GAMMA, ALPHA);
-        group.carriedOutBy(1, 2, 3);
+        alpha.requestPermit(5, 5, ALPHA);
+        gamma.requestPermit(7, 7, GAMMA, ALPHA);
+        group.appliedBy(1, 2, 3);
 
-        assertTrue(gamma.asks(7, 7, GAMMA, ALPHA));
-        beta.rests(5, BETA, ALPHA);
-        assertTrue(gamma.asks(7, 7, GAMMA, ALPHA), "what the other one says is old");
+        assertTrue(gamma.requestPermit(7, 7, GAMMA, ALPHA));
+        beta.releasePermit(5, BETA, ALPHA);
+        assertTrue(gamma.requestPermit(7, 7, GAMMA, ALPHA), "beta's report is stale");
     }
 
     @Test
     void shouldGrantReturnedPermissionToOtherNode()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(alpha.asks(5, 5, ALPHA));
-        alpha.rests(5, ALPHA, BETA);
-        beta.asks(5, 5, BETA);
-        group.carriedOutBy(1, 2, 3);
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
+        alpha.releasePermit(5, ALPHA, BETA);
+        beta.requestPermit(5, 5, BETA);
+        group.appliedBy(1, 2, 3);
 
-        assertTrue(beta.asks(5, 5, BETA));
-        assertFalse(alpha.asks(5, 5, ALPHA));
+        assertTrue(beta.requestPermit(5, 5, BETA));
+        assertFalse(alpha.requestPermit(5, 5, ALPHA));
     }
 
     @Test
     void shouldNotUsePermissionWhileReturningIt()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 2, 3);
-        assertTrue(alpha.asks(5, 5, ALPHA));
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 2, 3);
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
         alpha.arbiter.releasePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 5, 5));
         nowNs += 100_000_000;
         alpha.arbiter.doWork();
@@ -213,8 +214,8 @@ class CoordinatorArbiterTest
     @Test
     void shouldIgnoreDuplicateCommand()
     {
-        alpha.asks(5, 5, ALPHA);
-        alpha.rests(5, ALPHA, BETA);
+        alpha.requestPermit(5, 5, ALPHA);
+        alpha.releasePermit(5, ALPHA, BETA);
         assertEquals(0, holder());
 
         List.copyOf(group.commands).forEach(group::apply);
@@ -226,21 +227,21 @@ class CoordinatorArbiterTest
     {
         final ExpandableArrayBuffer before = new ExpandableArrayBuffer();
         final int length = state.snapshot(before);
-        alpha.asks(5, 5, ALPHA);
-        alpha.rests(5, ALPHA, BETA);
-        alpha.asks(5, 5, ALPHA);
+        alpha.requestPermit(5, 5, ALPHA);
+        alpha.releasePermit(5, ALPHA, BETA);
+        alpha.requestPermit(5, 5, ALPHA);
         state.restore(before, 0, length);
-        assertFalse(alpha.asks(5, 5, ALPHA));
-        group.carriedOutBy(1, 2, 3);
+        assertFalse(alpha.requestPermit(5, 5, ALPHA));
+        group.appliedBy(1, 2, 3);
 
-        assertTrue(alpha.asks(5, 5, ALPHA));
+        assertTrue(alpha.requestPermit(5, 5, ALPHA));
     }
 
     @Test
     void shouldRestoreSameStateFromSnapshot()
     {
-        alpha.asks(5, 5, ALPHA);
-        group.carriedOutBy(1, 3);
+        alpha.requestPermit(5, 5, ALPHA);
+        group.appliedBy(1, 3);
         final ExpandableArrayBuffer snapshot = new ExpandableArrayBuffer();
         final int length = state.snapshot(snapshot);
         final CoordinationState other = new CoordinationState(3);
@@ -259,7 +260,7 @@ class CoordinatorArbiterTest
         alpha.arbiter.releasePermit(MARKET, ALPHA, Chains.of(ALPHA, BETA, 6, 6));
         nowNs += 100_000_000;
         alpha.arbiter.doWork();
-        alpha.rests(7, ALPHA, BETA);
+        alpha.releasePermit(7, ALPHA, BETA);
 
         assertEquals(7, state.permits().get("BTC-USD").replicaSet().epoch());
     }
@@ -269,20 +270,20 @@ class CoordinatorArbiterTest
     void shouldTrackReplicaSetAndTimeOfLastChange()
     {
         group.leaderMs = 1_000;
-        alpha.rests(6, ALPHA, BETA);
+        alpha.releasePermit(6, ALPHA, BETA);
         assertEquals(0, since(), "nothing has changed but the epoch");
 
-        alpha.asks(6, 6, ALPHA);
+        alpha.requestPermit(6, 6, ALPHA);
         assertEquals(1_000, since());
 
         group.leaderMs = 400;
-        beta.rests(7, BETA, ALPHA);
+        beta.releasePermit(7, BETA, ALPHA);
         assertEquals(1_000, since());
 
         final ExpandableArrayBuffer snapshot = new ExpandableArrayBuffer();
         state.restore(snapshot, 0, state.snapshot(snapshot));
         group.leaderMs = 1_500;
-        beta.asks(7, 7, BETA);
+        beta.requestPermit(7, 7, BETA);
         assertEquals(1_500, since());
     }
 
@@ -294,7 +295,7 @@ class CoordinatorArbiterTest
     @Test
     void shouldRejectInvalidSnapshotAndKeepState()
     {
-        alpha.asks(5, 5, ALPHA);
+        alpha.requestPermit(5, 5, ALPHA);
         final byte[] command = group.commands.get(0);
 
         assertThrows(IllegalArgumentException.class, () -> state.restore(new UnsafeBuffer(command), 0, 12));

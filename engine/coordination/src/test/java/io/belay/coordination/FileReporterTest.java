@@ -31,10 +31,10 @@ class FileReporterTest
     private final InstantCoordinators group = new InstantCoordinators();
     private final CoordinationState state = group.state;
     private List<StoredSnapshot> held = List.of();
-    private CoordinatorArbiter node = newLife();
+    private CoordinatorArbiter node = newNode();
     private long nowNs;
 
-    private CoordinatorArbiter newLife()
+    private CoordinatorArbiter newNode()
     {
         return new CoordinatorArbiter(1, group.log(), () -> nowNs, (marketId) -> "market " + marketId, (marketId) -> held);
     }
@@ -76,9 +76,9 @@ class FileReporterTest
     {
         holds(FileFate.REPLACED, 10);
         final List<byte[]> old = List.copyOf(group.commands);
-        node = newLife();
+        node = newNode();
         holds(FileFate.MISSING, 10);
-        group.carriedOutBy(1, 2);
+        group.appliedBy(1, 2);
         work();
         assertTrue(node.isIdle());
 
@@ -101,7 +101,7 @@ class FileReporterTest
         state.restore(before, 0, length);
         assertEquals("", known());
         work();
-        group.carriedOutBy(0, 2);
+        group.appliedBy(0, 2);
         work();
 
         assertEquals("market 7 10 HELD; ", known());
@@ -180,19 +180,19 @@ class FileReporterTest
     {
         holds(FileFate.REPLACED, 10);
         final List<byte[]> old = List.copyOf(group.commands);
-        assertEquals(BooleanType.T, remove(2).kept(), "it has told nothing");
+        assertEquals(BooleanType.T, remove(2).kept(), "the node has reported nothing");
         assertEquals(BooleanType.F, remove(2).known());
         assertEquals("market 7 10 HELD; ", known());
 
         assertEquals(BooleanType.F, remove(1).kept(), "one member alone may have carried it out");
         old.forEach(group::apply);
         assertEquals("", known());
-        group.carriedOutBy(1, 2);
+        group.appliedBy(1, 2);
         assertEquals(BooleanType.T, remove(1).kept());
         assertEquals(BooleanType.T, remove(1).known());
         assertEquals("", marketsOf(1));
 
-        node = newLife();
+        node = newNode();
         holds(FileFate.MISSING, 10);
         assertEquals("market 7 10 HELD; ", known());
     }
@@ -248,6 +248,6 @@ class FileReporterTest
 
         assertEquals(3_001, other.files().all().size());
         assertEquals(state.files().all(), other.files().all());
-        assertTrue(other.isReportPending(2), "who waits for members goes on doing so");
+        assertTrue(other.isReportPending(2), "the report is still pending");
     }
 }

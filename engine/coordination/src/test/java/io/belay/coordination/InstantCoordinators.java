@@ -10,16 +10,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A group of three that carries out each command at once, and loses none. */
+/** Stands in for three coordinators. It applies each command immediately, and loses none. */
 final class InstantCoordinators
 {
     final CoordinationState state = new CoordinationState(3);
     final List<byte[]> commands = new ArrayList<>();
-    /** Of the leader's clock. */
+    /** The time on the leader's clock. */
     long leaderMs;
     private long position;
 
-    /** As one life of a node's process has it. */
+    /** Opens a new connection, as a node's process does when it starts. */
     ReplicatedLog log()
     {
         return new Log();
@@ -27,7 +27,7 @@ final class InstantCoordinators
 
     private final class Log implements ReplicatedLog
     {
-        private final List<byte[]> answers = new ArrayList<>();
+        private final List<byte[]> responses = new ArrayList<>();
 
         @Override
         public boolean propose(final DirectBuffer buffer, final int offset, final int length)
@@ -35,7 +35,7 @@ final class InstantCoordinators
             final byte[] command = new byte[length];
             buffer.getBytes(offset, command);
             commands.add(command);
-            answers.add(apply(command));
+            responses.add(apply(command));
 
             return true;
         }
@@ -43,8 +43,8 @@ final class InstantCoordinators
         @Override
         public int poll(final CoordinatorResponseHandler handler)
         {
-            answers.forEach((answer) -> handler.onResponse(new UnsafeBuffer(answer), 0, answer.length));
-            answers.clear();
+            responses.forEach((response) -> handler.onResponse(new UnsafeBuffer(response), 0, response.length));
+            responses.clear();
 
             return 0;
         }
@@ -52,15 +52,15 @@ final class InstantCoordinators
 
     byte[] apply(final byte[] command)
     {
-        final ExpandableArrayBuffer answer = new ExpandableArrayBuffer();
+        final ExpandableArrayBuffer response = new ExpandableArrayBuffer();
         position += 64;
-        final int length = state.apply(1, position, leaderMs, new UnsafeBuffer(command), 0, command.length, answer);
+        final int length = state.apply(1, position, leaderMs, new UnsafeBuffer(command), 0, command.length, response);
 
-        return Arrays.copyOf(answer.byteArray(), length);
+        return Arrays.copyOf(response.byteArray(), length);
     }
 
-    /** These members say that they have come so far. */
-    void carriedOutBy(final int... members)
+    /** Makes these members report that they have applied all commands so far. */
+    void appliedBy(final int... members)
     {
         for (final int member : members)
         {

@@ -35,17 +35,17 @@ class LinearizableReadsTest
         return reads.isCurrent(askedNs, nowNs, 0, true);
     }
 
-    private void markAndCarryOut()
+    private void markAndApply()
     {
         mark(reads.nextBarrierId(MARKED_NS, 0));
-        group.carriedOutBy(0, 2);
+        group.appliedBy(0, 2);
         reads.checkBarrier(group.state);
     }
 
     @Test
     void shouldNotRespondWithoutReadBarrier()
     {
-        group.carriedOutBy(0, 1, 2);
+        group.appliedBy(0, 1, 2);
 
         assertFalse(isCurrent(0, 0));
     }
@@ -54,17 +54,17 @@ class LinearizableReadsTest
     void shouldNotRespondBeforeMajorityAppliesReadBarrier()
     {
         mark(reads.nextBarrierId(MARKED_NS, 0));
-        group.carriedOutBy(1);
+        group.appliedBy(1);
         assertFalse(isCurrent(ASKED_NS, 0));
 
-        group.carriedOutBy(2);
+        group.appliedBy(2);
         assertTrue(isCurrent(ASKED_NS, 0));
     }
 
     @Test
     void shouldRelyOnLeaderLeaseOnlyWhileNoSuccessorIsPossible()
     {
-        markAndCarryOut();
+        markAndApply();
 
         assertTrue(reads.isCurrent(0, MARKED_NS + 479, 0, true));
         assertFalse(reads.isCurrent(0, MARKED_NS + 480, 0, true));
@@ -76,10 +76,10 @@ class LinearizableReadsTest
     @Test
     void shouldRespondToRequestsPrecedingBarrierHoweverLateItCommits()
     {
-        markAndCarryOut();
+        markAndApply();
 
         assertTrue(reads.isCurrent(ASKED_NS, Long.MAX_VALUE / 2, 1_000, false));
-        assertFalse(reads.isCurrent(MARKED_NS, 500, 0, true), "a suspended machine's clock stands still");
+        assertFalse(reads.isCurrent(MARKED_NS, 500, 0, true), "the clock of a suspended machine stops");
     }
 
     @Test
@@ -88,7 +88,7 @@ class LinearizableReadsTest
         final long first = reads.nextBarrierId(MARKED_NS, 0);
         assertEquals(first, reads.nextBarrierId(100, 0));
         mark(first);
-        group.carriedOutBy(0, 1);
+        group.appliedBy(0, 1);
         assertFalse(isCurrent(1_000, 1_000));
 
         assertNotEquals(first, reads.nextBarrierId(1_000, 0));

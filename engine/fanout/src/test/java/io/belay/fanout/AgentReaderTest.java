@@ -197,7 +197,7 @@ class AgentReaderTest
         {
             assertEquals(List.of(), read(reader, 9));
             assertFalse(reader.isAtHead(), "the node lacks the frame");
-            Await.until("the status says so", () -> read(reader, 9).isEmpty() && publishedError().contains("ahead of"));
+            Await.until("the status shows the error", () -> read(reader, 9).isEmpty() && publishedError().contains("ahead of"));
 
             append(entries);
             assertEquals(List.of(), read(reader, 9));

@@ -126,7 +126,7 @@ class CommittedFramesTest
     {
         log.add(btc.frame("committed"));
         commit(btc);
-        log.meanwhile(() -> log.add(btc.frame("waits")));
+        log.beforeCommitQuery(() -> log.add(btc.frame("waits")));
         poll(10);
 
         assertEquals(List.of("BTC-USD 1"), read);
@@ -188,7 +188,7 @@ class CommittedFramesTest
         assertEquals(0, frames.poll(CommittedFrame::refuse, 10));
 
         log.committed.clear();
-        frames.follow(log.again());
+        frames.follow(log.newReader());
         assertEquals(0, poll(10));
         commit(btc);
         assertEquals(1, poll(10));
@@ -237,7 +237,7 @@ class CommittedFramesTest
         log.add(btc.frame("c"));
         log.add(btc.frame("d"));
         commit(btc);
-        frames.follow(log.again());
+        frames.follow(log.newReader());
         poll(10);
 
         assertEquals(List.of("BTC-USD 1", "BTC-USD 2", "BTC-USD 3", "BTC-USD 4"), read);

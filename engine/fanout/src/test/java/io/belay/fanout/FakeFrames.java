@@ -3,7 +3,7 @@ package io.belay.fanout;
 import java.util.List;
 import java.util.Map;
 
-/** What a node of this machine would give of some markets. */
+/** A frame source that reads a {@link FakeLog} instead of a local node. */
 final class FakeFrames implements FrameSource
 {
     private final CommittedFrames frames;
@@ -18,11 +18,11 @@ final class FakeFrames implements FrameSource
     {
         frames = new CommittedFrames(wanted.isWholeEntries);
         markets.forEach((market) -> frames.add(market, wanted.positions.getOrDefault(market, ReadPosition.BEGINNING)));
-        ownLog = log.again();
+        ownLog = log.newReader();
         frames.follow(ownLog);
     }
 
-    /** The node has begun anew, and keeps another market, too. */
+    /** Adds a market, as if the node had restarted with one more. */
     void add(final String market)
     {
         frames.add(market, ReadPosition.BEGINNING);
@@ -37,7 +37,7 @@ final class FakeFrames implements FrameSource
     @Override
     public void idle(final long leftNs)
     {
-        throw new AssertionError("nobody waits in these tests");
+        throw new AssertionError("these tests must not wait");
     }
 
     @Override
@@ -61,7 +61,7 @@ final class FakeFrames implements FrameSource
     @Override
     public void reset()
     {
-        // It never waits.
+        // There is no idle state to reset.
     }
 
     @Override

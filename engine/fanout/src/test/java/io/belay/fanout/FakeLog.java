@@ -10,14 +10,14 @@ import io.belay.journal.tools.WalEntries;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Entries in a list, and marks that the test sets. */
+/** A log in a list, whose commit positions a test sets. */
 final class FakeLog implements FollowedLog
 {
     final Map<Long, Long> committed;
     final Map<Long, Long> committedTxids;
     private final List<UnsafeBuffer> entries;
     private int next;
-    private Runnable meanwhile = () -> { };
+    private Runnable beforeCommitQuery = () -> { };
 
     FakeLog()
     {
@@ -31,8 +31,8 @@ final class FakeLog implements FollowedLog
         this.committedTxids = committedTxids;
     }
 
-    /** The same log, for another one who reads it from its beginning. */
-    FakeLog again()
+    /** Returns another reader of the same log, positioned at its start. */
+    FakeLog newReader()
     {
         return new FakeLog(entries, committed, committedTxids);
     }
@@ -49,13 +49,13 @@ final class FakeLog implements FollowedLog
         entries.add(new UnsafeBuffer(bytes));
     }
 
-    /** Does something when the reader has read, and is about to ask what is committed. */
-    void meanwhile(final Runnable step)
+    /** Runs a step once, between the reader's poll and its next query of the commit position. */
+    void beforeCommitQuery(final Runnable step)
     {
-        meanwhile = step;
+        beforeCommitQuery = step;
     }
 
-    /** Changes one bit of the last entry, or changes it back. */
+    /** Flips one bit of the last entry. A second call restores it. */
     void flipABit()
     {
         final UnsafeBuffer last = entries.get(entries.size() - 1);
@@ -91,8 +91,8 @@ final class FakeLog implements FollowedLog
     @Override
     public long committedPosition(final long marketId)
     {
-        final Runnable step = meanwhile;
-        meanwhile = () -> { };
+        final Runnable step = beforeCommitQuery;
+        beforeCommitQuery = () -> { };
         step.run();
 
         return committed.getOrDefault(marketId, 0L);
@@ -113,6 +113,6 @@ final class FakeLog implements FollowedLog
     @Override
     public void close()
     {
-        // It has nothing open.
+        // There is nothing to release.
     }
 }

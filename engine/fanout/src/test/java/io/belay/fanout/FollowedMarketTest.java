@@ -27,7 +27,7 @@ class FollowedMarketTest
     private final WalEntries log = new WalEntries(MARKET);
     private final FollowedMarket followed = new FollowedMarket(MARKET, MarketId.of(MARKET), false);
     private final CommittedFrame view = new CommittedFrame();
-    private long pulse;
+    private long heartbeatCount;
     private final List<String> read = new ArrayList<>();
 
     @BeforeEach
@@ -52,7 +52,7 @@ class FollowedMarketTest
 
     private void commit(final long position)
     {
-        followed.sampleWatermarks(position, 0, pulse);
+        followed.sampleWatermarks(position, 0, heartbeatCount);
         followed.applyWatermarks();
     }
 
@@ -138,7 +138,7 @@ class FollowedMarketTest
             again.onEntry(same.frame(text).buffer(), 0, same.length());
         }
 
-        again.sampleWatermarks(3, 0, pulse);
+        again.sampleWatermarks(3, 0, heartbeatCount);
         again.applyWatermarks();
         final List<Long> txids = new ArrayList<>();
         again.deliver((frame) -> txids.add(frame.txid()), view, 100);
@@ -166,14 +166,14 @@ class FollowedMarketTest
         deliver();
         final ReadPosition last = followed.position();
 
-        final WalEntries anew = new WalEntries(MARKET).at(0, 0, 0, log.hlc() + (3_600_000L << 16));
+        final WalEntries newLog = new WalEntries(MARKET).at(0, 0, 0, log.hlc() + (3_600_000L << 16));
         final FollowedMarket again = new FollowedMarket(MARKET, followed.marketId, false);
         again.begin(last);
-        again.onEntry(anew.epochStart(ALPHA).buffer(), 0, anew.length());
-        again.onEntry(anew.frame("b").buffer(), 0, anew.length());
-        again.onEntry(anew.frame("c").buffer(), 0, anew.length());
-        assertEquals(new ReadPosition(last.epoch(), 2, 1), new ReadPosition(anew.epoch(), 2, 1));
-        again.sampleWatermarks(3, 0, pulse);
+        again.onEntry(newLog.epochStart(ALPHA).buffer(), 0, newLog.length());
+        again.onEntry(newLog.frame("b").buffer(), 0, newLog.length());
+        again.onEntry(newLog.frame("c").buffer(), 0, newLog.length());
+        assertEquals(new ReadPosition(last.epoch(), 2, 1), new ReadPosition(newLog.epoch(), 2, 1));
+        again.sampleWatermarks(3, 0, heartbeatCount);
         again.applyWatermarks();
         final ReaderException ex =
             assertThrows(ReaderException.class, () -> again.deliver((frame) -> fail("it was never read"), view, 100));
@@ -181,9 +181,9 @@ class FollowedMarketTest
 
         // Positions stored by earlier releases have no timestamp.
         again.begin(new ReadPosition(last.epoch(), last.position(), last.txid()));
-        again.onEntry(anew.at(1, 0, anew.epoch(), anew.hlc()).frame("b").buffer(), 0, anew.length());
-        again.onEntry(anew.frame("c").buffer(), 0, anew.length());
-        again.sampleWatermarks(3, 0, pulse);
+        again.onEntry(newLog.at(1, 0, newLog.epoch(), newLog.hlc()).frame("b").buffer(), 0, newLog.length());
+        again.onEntry(newLog.frame("c").buffer(), 0, newLog.length());
+        again.sampleWatermarks(3, 0, heartbeatCount);
         again.applyWatermarks();
         assertEquals(1, again.deliver((frame) -> assertEquals(2, frame.txid()), view, 100));
     }
@@ -212,10 +212,10 @@ class FollowedMarketTest
         take(log.frame("a"));
 
         commit(2);
-        pulse += 29;
+        heartbeatCount += 29;
         commit(2); // The owner's disk may just be slow, while another node has taken over.
 
-        pulse++;
+        heartbeatCount++;
         final ReaderException ex = assertThrows(ReaderException.class, () -> commit(2));
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, ex.code());
     }
@@ -427,7 +427,7 @@ class FollowedMarketTest
         take(log.frame("a"));
         commit(0);
 
-        followed.sampleWatermarks(0, 1, pulse);
+        followed.sampleWatermarks(0, 1, heartbeatCount);
         assertDiverged(followed::applyWatermarks);
     }
 
@@ -479,7 +479,7 @@ class FollowedMarketTest
         commit(0);
         take(log.supersede(1, 0, epoch));
         take(log.at(2, 1, epoch, hlc + 1).frame("b"));
-        followed.sampleWatermarks(0, 2, pulse + 1_000);
+        followed.sampleWatermarks(0, 2, heartbeatCount + 1_000);
         followed.applyWatermarks();
         assertEquals(List.of(), deliver());
 

@@ -96,7 +96,8 @@ class JournaledFramesTest
     private List<String> entriesOfNode()
     {
         final List<String> entries = new ArrayList<>();
-        node.again().poll((sequence, buffer, offset, length) -> entries.add(bytes(buffer, offset, length)), Integer.MAX_VALUE);
+        node.newReader().poll((sequence, buffer, offset, length) -> entries.add(bytes(buffer, offset, length)),
+            Integer.MAX_VALUE);
 
         return entries;
     }
@@ -232,7 +233,7 @@ class JournaledFramesTest
 
         filled.add(btc.frame("frame"));
         filled.committed.put(btc.marketId(), btc.position());
-        run(reader(filled.again(), handled));
+        run(reader(filled.newReader(), handled));
 
         assertEquals(List.of(4L), read);
     }

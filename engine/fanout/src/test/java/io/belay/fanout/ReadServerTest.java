@@ -115,9 +115,9 @@ class ReadServerTest
     {
         refusal = new ReaderException(ReaderException.Code.RETIRED, "deleted");
         final RemoteFrames reader = reader(new BelayReader.Context());
-        final ReaderException told = assertThrows(ReaderException.class, () -> run(reader, 100));
-        assertEquals(ReaderException.Code.RETIRED, told.code());
-        assertEquals("deleted", told.getMessage());
+        final ReaderException reported = assertThrows(ReaderException.class, () -> run(reader, 100));
+        assertEquals(ReaderException.Code.RETIRED, reported.code());
+        assertEquals("deleted", reported.getMessage());
 
         refusal = null; // The corruption is repaired, and the reader retries.
         append("a");
@@ -396,21 +396,21 @@ class ReadServerTest
     @Test
     void shouldTrackPositionOfReaderUsingAnotherServer()
     {
-        final Map<String, Map<String, ReadPosition>> told = new LinkedHashMap<>();
+        final Map<String, Map<String, ReadPosition>> reported = new LinkedHashMap<>();
         final ReadServer left = new ReadServer(
             network.inbound(ELSEWHERE, STREAM, SourceListener.NONE), this::open, this::open, () -> nowNs, errors::add);
-        left.onReaderAtOtherServer(told::put);
+        left.onReaderAtOtherServer(reported::put);
         answers = network.inbound(READER + "10.0.0.9:1", STREAM, SourceListener.NONE);
         final RemoteFrames reader = new RemoteFrames(new BelayReader.Context().name("risk"),
             List.of(at(REQUESTS, "10.0.0.9:1"), at(ELSEWHERE, "10.0.0.9:1")), () -> nowNs, () -> nextSession++);
         append("a", "b");
         run(reader, 9_000);
         left.doWork();
-        assertEquals(Map.of(), told);
+        assertEquals(Map.of(), reported);
 
         run(reader, 2_000);
         left.doWork();
-        assertEquals(2, told.get("risk").get(BTC).txid());
+        assertEquals(2, reported.get("risk").get(BTC).txid());
         assertEquals(0, left.sessionCount());
     }
 

@@ -184,8 +184,8 @@ class ReaderStatusWriterTest
             first.heartbeat(System.nanoTime(), true, 0);
         }
 
-        assertEquals(2 * (ReaderStatusWriter.NAMES_MAX + 1), files().size(), "the last one came after it had looked");
-        assertEquals(1, seen("first").markets().size(), "it lived");
+        assertEquals(2 * (ReaderStatusWriter.NAMES_MAX + 1), files().size(), "the last reader was added after the cleanup");
+        assertEquals(1, seen("first").markets().size(), "a live reader is kept");
         assertTrue(ObservedReader.in(directory).stream().noneMatch((reader) -> "reader0".equals(reader.name())));
     }
 }

@@ -2,9 +2,7 @@ package io.belay.node;
 
 import java.util.Properties;
 
-/**
- * A valid configuration of two nodes and one market, to be spoiled key by key.
- */
+/** A valid configuration of two nodes and one market, whose keys a test can change or remove. */
 public final class ConfigText
 {
     private final Properties properties = new Properties();

@@ -8,7 +8,9 @@ import io.belay.support.process.NativeLibraries;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Chronicle could be the first to load jffi, which then fails for good with the tests' Arabic digits. */
+/**
+ * Loads jffi before Chronicle does, because Chronicle's attempt fails permanently with the Arabic digits of the tests' locale.
+ */
 public final class NativeCodeFirst implements BeforeAllCallback
 {
     @Override

@@ -213,7 +213,7 @@ class NodeBackupsTest
             assertEquals("read 2", cache.get().text());
 
             clock.advance(TimeUnit.SECONDS.toNanos(1));
-            Await.until("it reads again", () -> "read 3".equals(cache.get().text()));
+            Await.until("the cache is refreshed", () -> "read 3".equals(cache.get().text()));
         }
     }
 }

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The lock that a node holds while it lives, without the node.
+ * Holds a journal's lock, as a running node does.
  *
- * @param lock that Java forgets when nobody refers to it.
+ * @param lock the lock, which must stay reachable or the JVM forgets it.
  */
 public record WriterLock(FileLock lock) implements AutoCloseable
 {

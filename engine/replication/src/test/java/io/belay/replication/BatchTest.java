@@ -44,7 +44,7 @@ class BatchTest
     {
         cluster.closeSession();
         cluster.step();
-        cluster.askForBatches();
+        cluster.requestBatches();
 
         assertEquals(0, cluster.owner.malformedMessageCount());
         assertEquals(List.of(), cluster.errors);
@@ -90,7 +90,7 @@ class BatchTest
     @Test
     void shouldRefuseAppendsExceedingWindow()
     {
-        cluster.askForBatches();
+        cluster.requestBatches();
         batch(1, Collections.nCopies(TestCluster.CLIENT_WINDOW + 2, "a").toArray(String[]::new));
         cluster.run(5);
 
@@ -126,7 +126,7 @@ class BatchTest
     @Test
     void shouldSplitARangeAtARetryThatArrivesBeforeTheCommit()
     {
-        cluster.askForBatches();
+        cluster.requestBatches();
         batch(1, "a", "b", "c", "d", "e");
         cluster.retry(3, "c");
         cluster.run(5);
@@ -137,7 +137,7 @@ class BatchTest
     @Test
     void shouldNotJoinSequencesWithAGap()
     {
-        cluster.askForBatches();
+        cluster.requestBatches();
         batch(1, "a", "b");
         batch(7, "c", "d");
         cluster.run(5);
@@ -191,7 +191,7 @@ class BatchTest
     {
         cluster.wal.messageLengthMax(1_000);
         cluster.pass(2 * TestCluster.HEARTBEAT_NS);
-        cluster.askForBatches();
+        cluster.requestBatches();
         batch(1, Collections.nCopies(4, "a".repeat(400)).toArray(String[]::new));
         cluster.owner.doWork();
 
@@ -271,8 +271,8 @@ class BatchTest
     @Test
     void shouldSendEarlyAckForEachFrameOfBatch()
     {
-        cluster.askForBatches();
-        cluster.askForHeld();
+        cluster.requestBatches();
+        cluster.requestEarlyAcks();
         batch(1, "a", "b");
         cluster.run(5);
 

@@ -110,7 +110,7 @@ class ClientResponsesTest
         final long prompt = cluster.sessionId;
         final Pipe stuck = new Pipe();
         cluster.clientStreams = (streamId) -> stuck;
-        cluster.askForSession();
+        cluster.requestSession();
         cluster.run(20);
         stuck.block(true);
         cluster.sessionId = prompt + 1;

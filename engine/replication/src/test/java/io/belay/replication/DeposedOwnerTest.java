@@ -31,7 +31,7 @@ class DeposedOwnerTest
         cluster.pass(3 * TestCluster.REPLICA_TIMEOUT_NS);
 
         assertEquals(OwnerState.LIVE, cluster.view.state(), cluster.view::problem);
-        assertTrue(cluster.view.epoch() > higher, "its number says nothing about who is right");
+        assertTrue(cluster.view.epoch() > higher, "a higher epoch alone does not decide the owner");
     }
 
     @Test

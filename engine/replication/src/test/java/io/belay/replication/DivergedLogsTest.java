@@ -41,7 +41,7 @@ class DivergedLogsTest
         assertEquals("DURABLE W=1", beta.append(BTC, "d"));
     }
 
-    private void meet()
+    private void healPartition()
     {
         nodes.cut(TestNodes.ALPHA, TestNodes.BETA, false);
         nodes.pass(5 * TestNodes.SECOND_NS);
@@ -50,7 +50,7 @@ class DivergedLogsTest
     @Test
     void shouldKeepOneOwnerAndDiscardNothingWhenDivergedNodesReconnect()
     {
-        meet();
+        healPartition();
 
         assertEquals(OwnerState.FOLLOWING, alpha.view(BTC).state(), nodes::toString);
         assertEquals("REFUSED NOT_OWNER", alpha.append(BTC, "e"));
@@ -62,7 +62,7 @@ class DivergedLogsTest
     @Test
     void shouldNotAcceptAppendsAfterOldOwnerRestarts()
     {
-        meet();
+        healPartition();
         alpha.kill();
         nodes.pass(2 * TestNodes.SECOND_NS);
         alpha.start();
@@ -78,7 +78,7 @@ class DivergedLogsTest
     @Test
     void shouldDiscardDivergentEntriesOfOldOwnerOnOperatorCommand()
     {
-        meet();
+        healPartition();
         final String refused = beta.command(Command.ASSIGN, BTC, "alpha", false, false);
         assertTrue(refused.startsWith("REFUSED") && refused.contains("txids 2 to 3"), refused);
 

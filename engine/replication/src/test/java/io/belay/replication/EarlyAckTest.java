@@ -23,9 +23,9 @@ class EarlyAckTest
     @Test
     void shouldStopEarlyAcksAfterRequestingClientsLeave()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
         cluster.closeSession();
-        cluster.beginLife();
+        cluster.restartClient();
         cluster.pass(2 * TestCluster.HEARTBEAT_NS);
 
         assertOneDutyCycleStores();
@@ -35,7 +35,7 @@ class EarlyAckTest
     void shouldSendNoEarlyAckAtW1()
     {
         final TestCluster alone = TestCluster.live(new TestCluster(1));
-        alone.askForHeld();
+        alone.requestEarlyAcks();
 
         alone.append("a");
         alone.run(10);
@@ -47,7 +47,7 @@ class EarlyAckTest
     @Test
     void shouldSendNoEarlyAckWhileOnlyOneJournalHasAppend()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
 
         append("a", cluster.alpha, cluster.alpha);
         assertEquals(List.of(), cluster.held, "though that one has synced");
@@ -60,7 +60,7 @@ class EarlyAckTest
     @Test
     void shouldNotCountEarlyAckOfStandbyForLocalJournal()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
 
         append("a", cluster.beta, cluster.beta);
 
@@ -70,7 +70,7 @@ class EarlyAckTest
     @Test
     void shouldSendOneEarlyAckBeforeEitherFsyncAndThenDurableOutcome()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
         cluster.append("a");
 
         append("b", cluster.alpha, cluster.beta);
@@ -88,7 +88,7 @@ class EarlyAckTest
     @Test
     void shouldFsyncReceivedEntriesUnderContinuousLoad()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
 
         append("a", cluster.alpha, cluster.beta);
         append("b", cluster.alpha, cluster.beta);
@@ -99,7 +99,7 @@ class EarlyAckTest
     @Test
     void shouldStoreReceivedEntriesOnClose()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
         append("a", cluster.alpha, cluster.beta);
 
         cluster.beta.onClose();
@@ -110,7 +110,7 @@ class EarlyAckTest
     @Test
     void shouldKeepEarlyAcknowledgedAppendWhenOwnerDiesBeforeFsync()
     {
-        cluster.askForHeld();
+        cluster.requestEarlyAcks();
         append("a", cluster.alpha, cluster.beta);
 
         cluster.killAlpha();
@@ -142,7 +142,7 @@ class EarlyAckTest
     {
         List.of(journals).forEach(JournalAgent::doWork);
         cluster.owner.doWork();
-        cluster.hear();
+        cluster.pollClient();
     }
 
     private static long unsynced(final MemoryJournal journal)

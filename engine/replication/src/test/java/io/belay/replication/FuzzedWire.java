@@ -22,10 +22,7 @@ import io.belay.wire.MessageCorruptor;
 import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * An owner and its standby at work, on whose streams stand damaged copies of their own messages. All that these tests
- * know of the classes of production is here.
- */
+/** A running owner and standby, into whose streams a test injects corrupted copies of their own messages. */
 public final class FuzzedWire
 {
     private static final int RECENT = 60;
@@ -33,20 +30,20 @@ public final class FuzzedWire
     private static final int SETTLE_STEPS = 4000;
 
     private final Random random;
-    private final MessageCorruptor damage;
+    private final MessageCorruptor corruptor;
     private final TestCluster cluster = TestCluster.live();
     private final Map<Long, String> texts = new TreeMap<>();
     private final List<String> injected = new ArrayList<>();
     private final Stream toStandby = new Stream("to the standby", cluster.wal, cluster.betaWal);
     private final Stream toOwner = new Stream("to the owner", cluster.betaAcks, cluster.lastBetaAcks());
-    private final Stream toNode = new Stream("of a client", cluster.appends, null);
+    private final Stream toNode = new Stream("from a client", cluster.appends, null);
 
     public FuzzedWire(final Random random)
     {
         this.random = random;
-        damage = new MessageCorruptor(random);
+        corruptor = new MessageCorruptor(random);
 
-        // The streams are opened anew, so that the messages which do that are among the copies too.
+        // Restart the stream, so that the handshake messages are among the copies.
         cluster.wal.restart(0);
         for (int i = 0; i < OPENING_STEPS; i++)
         {
@@ -56,7 +53,7 @@ public final class FuzzedWire
         work(3);
     }
 
-    /** Appends and goes on. */
+    /** Appends frames, and runs a few duty cycles after each. */
     public void work(final int appends)
     {
         for (int i = 0; i < appends; i++)
@@ -67,25 +64,25 @@ public final class FuzzedWire
         }
     }
 
-    /** Puts a damaged message on one of the streams, such that every receiver can tell that it is damaged. */
+    /** Injects a message that fails validation or its checksum. */
     public void injectRecognizable()
     {
         final Stream stream = anyStream();
         final byte[] message = stream.any();
-        byte[] damaged = damage.of(message);
-        while (!isRecognizable(damaged))
+        byte[] corrupted = corruptor.of(message);
+        while (!isRecognizable(corrupted))
         {
-            damaged = damage.of(message);
+            corrupted = corruptor.of(message);
         }
 
-        inject(stream, damaged);
+        inject(stream, corrupted);
     }
 
-    /** Puts a damaged message on one of the streams, which may look as sound as any. */
+    /** Injects a corrupted message, which may still look valid. */
     public void inject()
     {
         final Stream stream = anyStream();
-        inject(stream, damage.of(0 == random.nextInt(10) ? damage.anySample() : stream.any()));
+        inject(stream, corruptor.of(0 == random.nextInt(10) ? corruptor.anySample() : stream.any()));
     }
 
     private Stream anyStream()
@@ -115,7 +112,7 @@ public final class FuzzedWire
         return Entry.isEntry(Entry.templateId(buffer, 0)) && !new Crc32c().matches(buffer, 0, message.length);
     }
 
-    /** Nothing but refusals of known words was reported. */
+    /** Asserts that every reported error is a deliberate rejection with a message. */
     public void checkErrors()
     {
         for (final Throwable error : cluster.errors)
@@ -124,12 +121,12 @@ public final class FuzzedWire
                 error instanceof IllegalStateException || error instanceof ReplicationException;
             if (!isTyped || null == error.getMessage() || error.getMessage().contains("cannot become"))
             {
-                throw new AssertionError("an error that is no refusal: " + error, error);
+                throw new AssertionError("unexpected error: " + error, error);
             }
         }
     }
 
-    /** What was acknowledged is in the owner's journal, and when asked for, in the standby's. */
+    /** Asserts that every acknowledged frame is in the owner's journal, and optionally in the standby's. */
     public void checkAcknowledged(final boolean isInBoth)
     {
         final List<String> atAlpha = TestCluster.frames(cluster.alphaJournal);
@@ -143,7 +140,7 @@ public final class FuzzedWire
         }
     }
 
-    /** Every entry that a journal took is whole. */
+    /** Asserts that every entry in both journals is intact. */
     public void checkJournals()
     {
         checkJournal(cluster.alphaJournal);
@@ -165,8 +162,8 @@ public final class FuzzedWire
         }
     }
 
-    /** The two come together again, and every append has an outcome or gets one. */
-    public void checkGoesOn()
+    /** Asserts that the market becomes live again, and that every append gets an outcome. */
+    public void checkRecovers()
     {
         texts.put(cluster.append("after"), "after");
         for (int i = 0; OwnerState.LIVE != cluster.view.state() || !texts.equals(outcomes()); i++)
@@ -205,12 +202,12 @@ public final class FuzzedWire
         return String.join("\n", injected);
     }
 
-    public boolean wasNoticed()
+    public boolean wasDetected()
     {
         return !cluster.errors.isEmpty();
     }
 
-    /** A stream, and copies of what it carried lately. */
+    /** A stream, and copies of its recent messages. */
     private static final class Stream
     {
         private final String name;
@@ -250,7 +247,7 @@ public final class FuzzedWire
                 return kinds.get(next / 2 % kinds.size());
             }
 
-            next += 6; // Kinds of messages take turns in step, so neighbours are much alike.
+            next += 6; // Skip ahead, because adjacent messages are similar.
 
             return recent.get(next % recent.size());
         }
@@ -261,7 +258,7 @@ public final class FuzzedWire
             {
                 remember();
                 pipe.offer(new UnsafeBuffer(message), 0, message.length);
-                tap.takeAll(); // A copy of a damaged one would be damaged twice.
+                tap.takeAll(); // Do not keep a copy, which would be corrupted a second time.
             }
             else
             {

@@ -5,7 +5,7 @@ import java.util.List;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 
-/** What several nodes say, as one stream: each with its own source. */
+/** Merges the streams from several nodes. Each keeps its own source id. */
 public record JoinedStream(List<InboundStream> streams) implements InboundStream
 {
     @Override

@@ -150,7 +150,7 @@ class LateAckTest
         assertEquals(OwnerState.ESTABLISHING, cluster.view.state());
         assertEquals(0, cluster.view.committedTxid(), "both hold it, but the new epoch is not");
         cluster.run(5);
-        assertEquals(2, cluster.view.committedTxid(), "the standby gave back what the own journal had no room for");
+        assertEquals(2, cluster.view.committedTxid(), "the standby has returned what the full journal could not store");
     }
 
     private static void assertOnlyTheTrueAckCounts(final Consumer<Forgery> forge)

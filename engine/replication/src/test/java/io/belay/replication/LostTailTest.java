@@ -55,9 +55,9 @@ class LostTailTest
         cluster.pass(TestCluster.RETRY_NS);
         assertTrue(cluster.view.problem().contains("cannot be stored or read back"), cluster.view.problem());
 
-        final long cues = cluster.alphaPlace.snapshotTriggerCount();
+        final long triggers = cluster.alphaSharedState.snapshotTriggerCount();
         cluster.pass(3 * TestCluster.RETRY_NS);
-        assertTrue(cluster.alphaPlace.snapshotTriggerCount() > cues, "nobody looks for one");
+        assertTrue(cluster.alphaSharedState.snapshotTriggerCount() > triggers, "no snapshot request was triggered");
     }
 
     @Test
@@ -107,7 +107,7 @@ class LostTailTest
         cluster.alphaJournal =
             copyOf(cluster.alphaJournal, cluster.alphaJournal.journalId(), cluster.alphaJournal.durableSequence() - 1);
         assertEquals(List.of("1:a"), TestCluster.frames(cluster.alphaJournal));
-        goOn(cluster, "3 DURABLE");
+        restartAndAppend(cluster, "3 DURABLE");
 
         assertSame(cluster, "1:a", "2:b", "3:c");
     }
@@ -126,7 +126,7 @@ class LostTailTest
         cluster.killBeta();
         cluster.killAlpha();
         cluster.alphaJournal = new MemoryJournal(404);
-        goOn(cluster, "201 DURABLE");
+        restartAndAppend(cluster, "201 DURABLE");
 
         final List<String> frames = TestCluster.frames(cluster.betaJournal);
         assertEquals(201, frames.size());
@@ -152,7 +152,7 @@ class LostTailTest
             cluster.beta.doWork();
         }
 
-        assertTrue(cluster.lastBetaAcks().waiting() >= 4, "nothing came back");
+        assertTrue(cluster.lastBetaAcks().waiting() >= 4, "the standby sent no entries");
         cluster.lastBetaAcks().drop(2);
         cluster.connect();
         cluster.runUntilLive();
@@ -204,7 +204,7 @@ class LostTailTest
         cluster.killAlpha();
         cluster.wallAheadMs = 0;
         cluster.alphaJournal = new MemoryJournal(404);
-        goOn(cluster, "2 DURABLE");
+        restartAndAppend(cluster, "2 DURABLE");
 
         final List<Long> timestamps = new ArrayList<>();
         try (JournalReader reader = cluster.alphaJournal.newReader(1))
@@ -226,7 +226,7 @@ class LostTailTest
         final long position = cluster.alphaJournal.markets().get(cluster.market.marketId()).lastPosition() + 1;
         start(cluster, cluster.alphaJournal, epoch(7), position);
         start(cluster, cluster.betaJournal, epoch(6), position);
-        goOn(cluster, "2 DURABLE");
+        restartAndAppend(cluster, "2 DURABLE");
 
         assertSame(cluster, "1:a", "2:c");
         final long marketId = cluster.market.marketId();
@@ -236,7 +236,7 @@ class LostTailTest
             cluster.betaJournal.markets().get(marketId).chain().size());
     }
 
-    private static void goOn(final TestCluster cluster, final String lastOutcome)
+    private static void restartAndAppend(final TestCluster cluster, final String lastOutcome)
     {
         cluster.startAlpha();
         if (null == cluster.beta)

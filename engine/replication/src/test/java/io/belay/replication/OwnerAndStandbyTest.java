@@ -126,19 +126,19 @@ class OwnerAndStandbyTest
     {
         final TestCluster cluster = TestCluster.live();
         cluster.run(10);
-        final List<String> told = new ArrayList<>();
-        cluster.alphaPlace.watermarks().mirror(new Watermarks.Mirror()
+        final List<String> events = new ArrayList<>();
+        cluster.alphaSharedState.watermarks().mirror(new Watermarks.Mirror()
         {
             @Override
             public void onNearCommit()
             {
-                told.add("near");
+                events.add("near");
             }
 
             @Override
             public void onCommitted(final long position)
             {
-                told.add("committed");
+                events.add("committed");
             }
 
             @Override
@@ -150,11 +150,11 @@ class OwnerAndStandbyTest
         cluster.betaAcks.block(true);
         cluster.append("a");
         cluster.run(10);
-        assertEquals(List.of("near"), told);
+        assertEquals(List.of("near"), events);
 
         cluster.betaAcks.block(false);
         cluster.run(10);
-        assertEquals(List.of("near", "committed"), told);
+        assertEquals(List.of("near", "committed"), events);
     }
 
     @Test
@@ -530,7 +530,7 @@ class OwnerAndStandbyTest
         {
             throw new IllegalStateException("no room for buffers");
         };
-        cluster.askForSession();
+        cluster.requestSession();
         cluster.run(10);
 
         assertEquals(1, cluster.errors.size(), cluster.errors::toString);
@@ -550,7 +550,7 @@ class OwnerAndStandbyTest
             throw new AssertionError("planted");
         };
         cluster.append("sent before it failed");
-        cluster.askForSession();
+        cluster.requestSession();
         assertThrows(AssertionError.class, cluster.owner::doWork);
 
         cluster.alpha.doWork();
@@ -558,7 +558,7 @@ class OwnerAndStandbyTest
         assertEquals(cluster.alphaJournal.durableSequence(), cluster.betaJournal.durableSequence());
         assertThrows(IllegalStateException.class, cluster.owner::doWork);
         cluster.owner.onClose();
-        assertEquals(0, cluster.client.poll((buffer, offset, length, source) -> true, 1), "nothing is said");
+        assertEquals(0, cluster.client.poll((buffer, offset, length, source) -> true, 1), "no response is sent");
     }
 
     @Test

@@ -14,48 +14,45 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 
-/**
- * One stream in memory: ordered, with a source that can die and listeners that come and go.
- */
+/** An ordered in-memory stream. Its sender can restart, and receivers can be added and removed. */
 public final class Pipe extends QueuedOutboundStream
 {
     private static final int CLAIM_LENGTH_MAX = 1024;
 
     private static int nextSourceId = 1;
 
-    private final List<Receiver> ears = new ArrayList<>();
+    private final List<Receiver> receivers = new ArrayList<>();
     private int sourceId = nextSourceId++;
     private boolean blocked;
     private boolean closed;
     private int messageLengthMax = 1 << 20;
 
-    /** One listener's end. */
     public static final class Receiver extends MessageQueue
     {
         /** The sources of the messages that were waiting when the sender restarted. */
         private final IdentityHashMap<byte[], Integer> earlierSourceIds = new IdentityHashMap<>();
         private final SourceListener listener;
-        private int presentSourceId;
+        private int currentSourceId;
         private Integer lostSourceId;
 
         Receiver(final int sourceId, final SourceListener listener)
         {
             super(sourceId);
             this.listener = listener;
-            presentSourceId = sourceId;
+            currentSourceId = sourceId;
         }
 
         @Override
         protected int sourceIdOf(final byte[] message)
         {
-            return earlierSourceIds.getOrDefault(message, presentSourceId);
+            return earlierSourceIds.getOrDefault(message, currentSourceId);
         }
 
         private void onRestart(final int newSourceId)
         {
-            messages.forEach((message) -> earlierSourceIds.putIfAbsent(message, presentSourceId));
-            lostSourceId = presentSourceId;
-            presentSourceId = newSourceId;
+            messages.forEach((message) -> earlierSourceIds.putIfAbsent(message, currentSourceId));
+            lostSourceId = currentSourceId;
+            currentSourceId = newSourceId;
         }
 
         @Override
@@ -75,7 +72,7 @@ public final class Pipe extends QueuedOutboundStream
             return count;
         }
 
-        /** The next messages that wait to be polled are lost, without a sign. */
+        /** Silently drops the next queued messages. */
         public void drop(final int count)
         {
             for (int i = 0; i < count; i++)
@@ -84,7 +81,7 @@ public final class Pipe extends QueuedOutboundStream
             }
         }
 
-        /** Takes away all that waits to be polled. */
+        /** Removes and returns all queued messages. */
         public List<byte[]> takeAll()
         {
             final List<byte[]> taken = new ArrayList<>(messages);
@@ -105,14 +102,14 @@ public final class Pipe extends QueuedOutboundStream
                 FeatureHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message), 0));
         }
 
-        /** Flips one bit of the last message that waits to be polled. */
+        /** Flips one bit of the last queued message. */
         void flipLast(final int index)
         {
             final byte[] bytes = messages.peekLast();
             bytes[index % bytes.length] ^= 1;
         }
 
-        /** Hands the last message that waits over twice. */
+        /** Duplicates the last queued message. */
         void repeatLast()
         {
             messages.addLast(messages.peekLast());
@@ -128,7 +125,7 @@ public final class Pipe extends QueuedOutboundStream
             return messages.size();
         }
 
-        /** How many messages of one kind wait to be polled. */
+        /** Returns the number of queued messages with this template. */
         public int waiting(final int templateId)
         {
             return (int)messages.stream()
@@ -144,21 +141,21 @@ public final class Pipe extends QueuedOutboundStream
     public Receiver listen(final SourceListener listener)
     {
         final Receiver receiver = new Receiver(sourceId, listener);
-        ears.add(receiver);
+        receivers.add(receiver);
 
         return receiver;
     }
 
-    public void deafen(final Receiver receiver)
+    public void removeReceiver(final Receiver receiver)
     {
-        ears.remove(receiver);
+        receivers.remove(receiver);
     }
 
-    /** The sender died: what the listeners did not poll of its last messages is lost. */
+    /** Restarts the sender with a new source id. Each receiver loses up to {@code lostSuffix} of its last queued messages. */
     public void restart(final int lostSuffix)
     {
         sourceId = nextSourceId++;
-        for (final Receiver receiver : ears)
+        for (final Receiver receiver : receivers)
         {
             receiver.loseTail(lostSuffix);
             receiver.onRestart(sourceId);
@@ -172,7 +169,7 @@ public final class Pipe extends QueuedOutboundStream
         return this;
     }
 
-    /** As a stream with short terms. */
+    /** Limits the message length, as a short term buffer does. */
     public void messageLengthMax(final int length)
     {
         messageLengthMax = length;
@@ -208,7 +205,7 @@ public final class Pipe extends QueuedOutboundStream
     @Override
     protected void send(final byte[] message)
     {
-        ears.forEach((receiver) -> receiver.inject(message));
+        receivers.forEach((receiver) -> receiver.inject(message));
     }
 
     @Override

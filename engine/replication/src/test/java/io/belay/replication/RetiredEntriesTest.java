@@ -53,7 +53,7 @@ class RetiredEntriesTest
         nodes.runUntil(() -> OwnerState.LIVE == alpha.view(BTC).state());
     }
 
-    private void assertGoesOn(final String... frames)
+    private void assertContinues(final String... frames)
     {
         assertTrue(alpha.append(BTC, "next").startsWith("DURABLE"), nodes::toString);
         assertEquals(2, alpha.view(BTC).w());
@@ -69,7 +69,7 @@ class RetiredEntriesTest
         beta.start();
         awaitLive();
 
-        assertGoesOn("1:next");
+        assertContinues("1:next");
     }
 
     /** Finding out what was deleted takes longer than the interval between requests. */
@@ -91,7 +91,7 @@ class RetiredEntriesTest
         nodes.nodes.forEach(TestNode::start);
         awaitLive();
 
-        assertGoesOn("1:next");
+        assertContinues("1:next");
     }
 
     private static void store(final MemoryJournal journal, final UnsafeBuffer entry)
@@ -107,7 +107,7 @@ class RetiredEntriesTest
         alpha.start();
         awaitLive();
 
-        assertGoesOn("1:next");
+        assertContinues("1:next");
     }
 
     @Test
@@ -119,34 +119,34 @@ class RetiredEntriesTest
         beta.start();
         awaitLive();
 
-        assertGoesOn("1:first", "2:next");
+        assertContinues("1:first", "2:next");
     }
 
     /** Retention has deleted everything that the owner wrote while degraded. The standby's frames stay live. */
     @Test
     void shouldCatchUpStandbyThatHasAllFrames()
     {
-        goOnAlone();
+        runDegraded();
         retireAll(alpha);
         beta.start();
         nodes.runUntil(() -> 2 == alpha.view(BTC).w());
 
-        assertGoesOn("1:first", "2:next");
+        assertContinues("1:first", "2:next");
     }
 
     @Test
     void shouldCatchUpStandbyThatHasAllDeletedEntries()
     {
-        goOnAlone();
+        runDegraded();
         alpha.journal.retireBefore(beta.history(BTC).lastPosition() + 1); // Sequences equal positions here.
         beta.start();
         nodes.runUntil(() -> 2 == alpha.view(BTC).w());
 
-        assertGoesOn("1:first", "2:next");
+        assertContinues("1:first", "2:next");
         assertEquals(0, beta.history(BTC).chain().basePosition());
     }
 
-    private void goOnAlone()
+    private void runDegraded()
     {
         nodes.nodes.forEach(TestNode::kill);
         nodes.markets.set(0, new MarketDefinition(

@@ -32,7 +32,7 @@ class SnapshotAgentTest
 
     private final MemoryJournal journal = new TestEntries(MARKET).journal(FRAME_COUNT);
     private final SharedMarketStates sharedStates = new SharedMarketStates();
-    private final List<Long> told = new ArrayList<>();
+    private final List<Long> announced = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private SnapshotAgent agent;
     private long retainedFrom;
@@ -50,7 +50,7 @@ class SnapshotAgentTest
     private void start(final FileSnapshotStore store)
     {
         agent = new SnapshotAgent(TestCluster.ALPHA, 1, journal, store, sharedStates, () -> 1, () -> 1,
-            (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> told.add(snapshot.txid()), errors::add);
+            (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> announced.add(snapshot.txid()), errors::add);
         agent.addMarket(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
 
@@ -65,14 +65,14 @@ class SnapshotAgentTest
             work();
         }
 
-        assertEquals(List.of(15L), told);
+        assertEquals(List.of(15L), announced);
         for (int i = 0; i < ROUND_COUNT; i++)
         {
             put(1, 5);
             work();
         }
 
-        assertEquals(List.of(15L, 15L), told);
+        assertEquals(List.of(15L, 15L), announced);
         assertEquals(16, retainedFrom, "where the frame of txid 15 stands");
         assertEquals(List.of(), errors);
     }
@@ -93,7 +93,7 @@ class SnapshotAgentTest
         agent.doWork();
 
         assertEquals(Long.MAX_VALUE, retainedFrom);
-        assertEquals(List.of(), told);
+        assertEquals(List.of(), announced);
     }
 
     @Test
@@ -119,7 +119,7 @@ class SnapshotAgentTest
         agent.doWork();
 
         assertEquals(6, retainedFrom, "where the frame of txid 5 stands");
-        assertEquals(List.of(5L), told);
+        assertEquals(List.of(5L), announced);
     }
 
     private void begin(final long clientSession, final long txid)
@@ -135,10 +135,10 @@ class SnapshotAgentTest
     private void work()
     {
         agent.doWork();
-        SnapshotTask errand;
-        while (null != (errand = agent.tasks().poll()))
+        SnapshotTask task;
+        while (null != (task = agent.tasks().poll()))
         {
-            errand.completeWith(journal.markets().get(MARKET).copy());
+            task.completeWith(journal.markets().get(MARKET).copy());
         }
     }
 

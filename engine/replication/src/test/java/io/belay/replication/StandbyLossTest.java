@@ -98,7 +98,7 @@ class StandbyLossTest
         final TestCluster cluster = new TestCluster(2);
         cluster.startAlpha();
         cluster.startBeta();
-        final byte[] late = firstStatement(cluster);
+        final byte[] late = firstReplicaState(cluster);
         cluster.connect();
         cluster.runUntilLive();
         cluster.append("a");
@@ -141,7 +141,7 @@ class StandbyLossTest
     }
 
     /** Returns a copy of the standby's response to the first MarketOpen. The owner still receives it. */
-    private static byte[] firstStatement(final TestCluster cluster)
+    private static byte[] firstReplicaState(final TestCluster cluster)
     {
         openStandby(cluster);
         cluster.lastBetaAcks().takeAll();
@@ -187,7 +187,7 @@ class StandbyLossTest
         final TestCluster cluster = TestCluster.live(new TestCluster(2, TestCluster.RETRY_NS));
         cluster.append("a");
         cluster.run(20);
-        assertTrue(cluster.alphaPlace.watermarks().committedPosition() > 0);
+        assertTrue(cluster.alphaSharedState.watermarks().committedPosition() > 0);
 
         cluster.killBeta();
         for (int i = 0; i < 10_000 && OwnerState.OPENING_OWN != cluster.view.state(); i++)
@@ -197,10 +197,10 @@ class StandbyLossTest
         }
 
         assertEquals(OwnerState.OPENING_OWN, cluster.view.state());
-        assertEquals(0, cluster.alphaPlace.watermarks().committedPosition());
+        assertEquals(0, cluster.alphaSharedState.watermarks().committedPosition());
 
         cluster.runUntilLive();
         cluster.run(10);
-        assertTrue(cluster.alphaPlace.watermarks().committedPosition() > 0);
+        assertTrue(cluster.alphaSharedState.watermarks().committedPosition() > 0);
     }
 }

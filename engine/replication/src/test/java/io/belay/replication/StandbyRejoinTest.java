@@ -25,7 +25,7 @@ class StandbyRejoinTest
     }
 
     /** Runs until W is 2, and returns the number of rounds. In each round the client appends, and every agent runs once. */
-    private int runUntilItCounts(final long roundNs)
+    private int runUntilRejoined(final long roundNs)
     {
         int rounds = 0;
         while (2 != cluster.view.w() || OwnerState.LIVE != cluster.view.state())
@@ -54,7 +54,7 @@ class StandbyRejoinTest
         }
 
         cluster.startBeta();
-        runUntilItCounts(1_000_000);
+        runUntilRejoined(1_000_000);
         cluster.run(10);
 
         assertEquals(appended, cluster.durable.size());
@@ -93,7 +93,7 @@ class StandbyRejoinTest
     {
         loseTheStandby();
         cluster.startBeta();
-        runUntilItCounts(150_000_000);
+        runUntilRejoined(150_000_000);
         cluster.run(10);
 
         assertEquals(List.of(), cluster.outcomes.stream().filter((outcome) -> !outcome.endsWith("DURABLE")).toList());

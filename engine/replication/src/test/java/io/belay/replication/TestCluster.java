@@ -36,10 +36,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
-/**
- * An owner and its standby in one thread: the classes of production over pipes, journals in memory and a clock that the
- * test moves.
- */
+/** A real owner and standby on one thread, with in-memory streams and journals, and a clock that the test advances. */
 public final class TestCluster
 {
     public static final int ALPHA = 1;
@@ -54,7 +51,7 @@ public final class TestCluster
 
     public final List<Throwable> errors = new ArrayList<>();
     public final List<String> outcomes = new ArrayList<>();
-    /** Client sequence and txid of each append that was told to be held. */
+    /** The client sequence and txid of each early acknowledgement. */
     public final List<String> held = new ArrayList<>();
     public final List<Long> durableTxids = new ArrayList<>();
     public final List<Long> epochs = new ArrayList<>();
@@ -76,7 +73,7 @@ public final class TestCluster
 
     public OwnerAgent owner;
     public JournalAgent alpha;
-    public SharedMarketStates.SharedState alphaPlace;
+    public SharedMarketStates.SharedState alphaSharedState;
     public JournalAgent beta;
     public Pipe.Receiver betaWal;
     public Pipe.Receiver alphaWal;
@@ -87,12 +84,12 @@ public final class TestCluster
     public long nowNs = 1;
     public long wallAheadMs;
     public long sessionId;
-    /** 0 for one that the node makes up. */
+    /** The client id, or 0 to let the node assign one. */
     public long clientId;
     public boolean isNewClient;
-    /** How many refusals the client has seen, for one that keeps its order. */
+    /** The number of refusals that the client has seen, or the null value if it does not enforce the order of its appends. */
     public long refusalsSeen = AppendEncoder.refusalsSeenNullValue();
-    /** Of the client's life in the market; 0 until it has opened that. */
+    /** The client's incarnation in the market, or 0 until it has opened the market. */
     public long incarnation;
     public RefusalCode marketCode;
 
@@ -106,7 +103,7 @@ public final class TestCluster
     }
 
     /**
-     * @param degradeAfterNs after which the owner goes on alone when the standby is lost; 0 for never.
+     * @param degradeAfterNs the time after losing the standby at which the owner runs degraded, or 0 for never.
      */
     public TestCluster(final int w, final long degradeAfterNs)
     {
@@ -114,13 +111,13 @@ public final class TestCluster
         betaSink = new JournalFrameSink(betaJournal);
     }
 
-    /** Both nodes started, a client connected, the market live. */
+    /** Starts both nodes, connects a client, and runs until the market is live. */
     public static TestCluster live()
     {
         return live(new TestCluster(2));
     }
 
-    /** The same, for a cluster with settings of its own. */
+    /** Like {@link #live()}, for a cluster that the test has configured. */
     public static TestCluster live(final TestCluster cluster)
     {
         cluster.startAlpha();
@@ -135,7 +132,7 @@ public final class TestCluster
     {
         final long instance = nextInstance++;
         final SharedMarketStates sharedStates = new SharedMarketStates();
-        alphaPlace = sharedStates.get(market.marketId());
+        alphaSharedState = sharedStates.get(market.marketId());
         alpha = new JournalAgent(
             ALPHA, instance, new JournalFrameSink(alphaJournal), sharedStates, errors::add);
         alpha.addInbound((listener) -> alphaWal = wal.listen(listener));
@@ -181,18 +178,18 @@ public final class TestCluster
         beta.addAckStream(ALPHA, betaAcks);
     }
 
-    /** Beta's process dies: what it had not synced is gone, and nobody listens. */
+    /** Kills beta, which loses everything that it has not fsynced. */
     public void killBeta()
     {
-        wal.deafen(betaWal);
+        wal.removeReceiver(betaWal);
         beta = null;
         betaJournal.loseUnsynced();
     }
 
-    /** Alpha's process dies, with all that its journal had not synced. */
+    /** Kills alpha, which loses everything that it has not fsynced. */
     public void killAlpha()
     {
-        wal.deafen(alphaWal);
+        wal.removeReceiver(alphaWal);
         alpha = null;
         owner = null;
         sessionId = 0;
@@ -207,33 +204,33 @@ public final class TestCluster
 
     public void connect()
     {
-        askForSession();
+        requestSession();
         while (0 == sessionId)
         {
             step();
         }
     }
 
-    public void askForSession()
+    public void requestSession()
     {
         requests.openSession(7, clientId, isNewClient);
     }
 
-    /** Asks for the early word, and lets a heartbeat tell that to the replicas. */
-    public void askForHeld()
+    /** Requests early acknowledgements, and runs until a heartbeat has informed the replicas. */
+    public void requestEarlyAcks()
     {
         requests.heldRequest(sessionId);
         openMarket();
         pass(2 * HEARTBEAT_NS);
     }
 
-    public void askForBatches()
+    public void requestBatches()
     {
         requests.features(sessionId, Features.APPEND_BATCH);
         step();
     }
 
-    /** Opens the market, as a life of the client that knows its number or has none yet. */
+    /** Opens the market with the current {@link #incarnation}, and waits for the response. */
     public void openMarket()
     {
         marketCode = null;
@@ -244,8 +241,8 @@ public final class TestCluster
         }
     }
 
-    /** Another process of the same client: a session, and a number of its own. */
-    public void beginLife()
+    /** Imitates a restart of the client: opens a new session, and gets a new incarnation. */
+    public void restartClient()
     {
         sessionId = 0;
         incarnation = 0;
@@ -265,7 +262,7 @@ public final class TestCluster
         return append(market.marketId(), bytes);
     }
 
-    /** A new append under a sequence that its process takes for unused. */
+    /** Sends an append with a chosen sequence, not marked as a retry. */
     public void appendAs(final long sequence, final String text)
     {
         requests.append(
@@ -287,7 +284,7 @@ public final class TestCluster
         return sequence;
     }
 
-    /** One duty cycle of each agent that runs. */
+    /** Runs one duty cycle of each running agent. */
     public void step()
     {
         nowNs += 10_000;
@@ -306,11 +303,10 @@ public final class TestCluster
             beta.doWork();
         }
 
-        hear();
+        pollClient();
     }
 
-    /** The client takes what has come. */
-    public void hear()
+    public void pollClient()
     {
         client.poll(this::onClientMessage, Integer.MAX_VALUE);
     }
@@ -323,7 +319,7 @@ public final class TestCluster
         }
     }
 
-    /** Lets a time pass in steps small enough for heartbeats. */
+    /** Advances the clock in steps shorter than the heartbeat interval. */
     public void pass(final long durationNs)
     {
         final long end = nowNs + durationNs;
@@ -340,7 +336,8 @@ public final class TestCluster
         {
             if (i > 1000)
             {
-                throw new AssertionError("not live but " + view.state() + ": " + view.problem() + " " + errors);
+                throw new AssertionError("the market did not become live, but is " + view.state() + ": " + view.problem() + " " +
+                    errors);
             }
 
             nowNs += HEARTBEAT_NS / 4;
@@ -348,13 +345,13 @@ public final class TestCluster
         }
     }
 
-    /** The texts of the live frames of a journal, in order. */
+    /** Returns the live frames of a journal in order, as "txid:text". */
     public static List<String> frames(final MemoryJournal journal)
     {
         return frames(journal, 0);
     }
 
-    /** Those of one market, or of all when it is 0. */
+    /** Returns the live frames of one market, or of all markets if the id is 0. */
     public static List<String> frames(final MemoryJournal journal, final long marketId)
     {
         final List<String> frames = new ArrayList<>();
@@ -401,7 +398,7 @@ public final class TestCluster
             opened.wrapAndApplyHeader(buffer, offset, header);
             if (RefusalCode.NONE == opened.code())
             {
-                sessionId = opened.clientSession(); // A refused one is none to append with.
+                sessionId = opened.clientSession();
             }
         }
         else if (MarketOpenedDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
@@ -413,8 +410,8 @@ public final class TestCluster
         }
         else if (HeldDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            final HeldDecoder word = new HeldDecoder().wrapAndApplyHeader(buffer, offset, header);
-            held.add(word.clientSequence() + " as " + word.txid());
+            final HeldDecoder earlyAck = new HeldDecoder().wrapAndApplyHeader(buffer, offset, header);
+            held.add(earlyAck.clientSequence() + " as " + earlyAck.txid());
         }
         else if (OutcomeRangeDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {

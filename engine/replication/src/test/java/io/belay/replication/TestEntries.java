@@ -13,9 +13,7 @@ import io.belay.wire.Epoch;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Makes sealed entries of one market, as an owner would, right or wrong. The timestamp is the position.
- */
+/** Encodes checksummed entries of one market, with any positions and txids. An entry's timestamp is its position. */
 public final class TestEntries
 {
     public static final long OWNER_JOURNAL_ID = 101;
@@ -27,7 +25,7 @@ public final class TestEntries
         this.marketId = marketId;
     }
 
-    /** Synced, in the first epoch of a node: its start, and behind it frames with txids from 1 on. */
+    /** Returns an fsynced journal with the start of alpha's first epoch, followed by frames from txid 1. */
     public MemoryJournal journal(final int frameCount)
     {
         final MemoryJournal journal = new MemoryJournal(101);

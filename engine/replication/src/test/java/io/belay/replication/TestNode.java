@@ -24,9 +24,7 @@ import io.belay.transport.SourceListener;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * One of {@link TestNodes}: its two agents, its journal, and a client beside it.
- */
+/** One of the {@link TestNodes}, with its agents, its journal and a local client. */
 public final class TestNode
 {
     public final int nodeId;
@@ -35,7 +33,7 @@ public final class TestNode
     public final Map<String, Boolean> leaseReads = new LinkedHashMap<>();
     public MemoryJournal journal;
     public TestOperator client;
-    /** The journal's agent waits for its disk, and hears nobody. */
+    /** While set, the journal agent does not run, as if it were blocked on its disk. */
     public boolean isDiskBusy;
 
     private final TestNodes nodes;
@@ -43,7 +41,7 @@ public final class TestNode
     private final Map<Integer, Pipe> acks = new LinkedHashMap<>();
     private final Map<Integer, Pipe> peers = new LinkedHashMap<>();
     private final Map<Integer, Pipe> snapshotPipes = new LinkedHashMap<>();
-    private final List<Runnable> graves = new ArrayList<>();
+    private final List<Runnable> onKill = new ArrayList<>();
     private final Map<String, OwnerView> views = new LinkedHashMap<>();
     private final Map<String, ReadLease> leases = new LinkedHashMap<>();
     private long nextInstance;
@@ -111,7 +109,7 @@ public final class TestNode
         client.open();
     }
 
-    /** Pipes between each two nodes; what several others say comes in one stream. */
+    /** Pipes between each pair of nodes. The inbound pipes of one kind are merged into one stream. */
     private final class Streams implements ReplicationStreams
     {
         @Override
@@ -129,7 +127,7 @@ public final class TestNode
         @Override
         public InboundStream walFromOthers(final SourceListener listener)
         {
-            return ofOthers((other) -> other.wal, listener);
+            return fromOthers((other) -> other.wal, listener);
         }
 
         @Override
@@ -147,7 +145,7 @@ public final class TestNode
         @Override
         public InboundStream acksFromOthers()
         {
-            return ofOthers((other) -> other.acks, null);
+            return fromOthers((other) -> other.acks, null);
         }
 
         @Override
@@ -159,7 +157,7 @@ public final class TestNode
         @Override
         public InboundStream peers()
         {
-            return ofOthers((other) -> other.peers, null);
+            return fromOthers((other) -> other.peers, null);
         }
 
         @Override
@@ -171,7 +169,7 @@ public final class TestNode
         @Override
         public InboundStream snapshotsFromOthers()
         {
-            return ofOthers((other) -> other.snapshotPipes, null);
+            return fromOthers((other) -> other.snapshotPipes, null);
         }
 
         @Override
@@ -187,7 +185,7 @@ public final class TestNode
         }
     }
 
-    private InboundStream ofOthers(final Function<TestNode, Map<Integer, Pipe>> pipes, final SourceListener listener)
+    private InboundStream fromOthers(final Function<TestNode, Map<Integer, Pipe>> pipes, final SourceListener listener)
     {
         return new JoinedStream(nodes.nodes.stream().filter((other) -> other != this)
             .map((other) -> listen(pipes.apply(other).get(nodeId), other.nodeId, listener)).toList());
@@ -196,18 +194,18 @@ public final class TestNode
     private InboundStream listen(final Pipe pipe, final int fromNodeId, final SourceListener listener)
     {
         final Pipe.Receiver receiver = pipe.listen(listener);
-        graves.add(() -> pipe.deafen(receiver));
+        onKill.add(() -> pipe.removeReceiver(receiver));
 
-        return new Wire(receiver, fromNodeId);
+        return new PartitionableStream(receiver, fromNodeId);
     }
 
-    /** What one node hears of another, while they are not cut off from each other. */
-    private final class Wire implements InboundStream
+    /** An inbound stream that drops all messages while the two nodes are partitioned. */
+    private final class PartitionableStream implements InboundStream
     {
         private final Pipe.Receiver receiver;
         private final int fromNodeId;
 
-        Wire(final Pipe.Receiver receiver, final int fromNodeId)
+        PartitionableStream(final Pipe.Receiver receiver, final int fromNodeId)
         {
             this.receiver = receiver;
             this.fromNodeId = fromNodeId;
@@ -261,31 +259,31 @@ public final class TestNode
         }
     }
 
-    /** The node is told to stop. */
-    public void leave()
+    /** Begins a graceful shutdown. */
+    public void beginShutdown()
     {
         owner.beginShutdown();
     }
 
-    public boolean hasLeft()
+    public boolean isShutdownComplete()
     {
         return owner.isShutdownComplete();
     }
 
-    /** The process ends with all that its journal had not synced. */
+    /** Kills the node, which loses everything that it has not fsynced. */
     public void kill()
     {
         owner = null;
         replica = null;
         snapshots = null;
         views.clear();
-        graves.forEach(Runnable::run);
-        graves.clear();
+        onKill.forEach(Runnable::run);
+        onKill.clear();
         journal.loseUnsynced();
         wal.values().forEach((pipe) -> pipe.restart(0));
     }
 
-    /** Follows a market here. */
+    /** Returns a reader of the market's committed frames on this node. */
     public CommittedFrames follow(final String market)
     {
         final CommittedFrames frames = new CommittedFrames();
@@ -307,7 +305,7 @@ public final class TestNode
         return views.get(market);
     }
 
-    /** Asks this node for a change, and waits for its end. */
+    /** Sends an operator command to this node, and waits for the response. */
     public String command(final Command command, final String market, final int aboutNodeId)
     {
         return command(command, market, TestNodes.name(aboutNodeId), false, false);
@@ -336,19 +334,19 @@ public final class TestNode
         return client.outcomes.get(sequence);
     }
 
-    /** Sends what another node's owner agent would say to this one. */
+    /** Returns the stream from this node's owner agent to another node's. */
     public Pipe peerStreamTo(final int otherNodeId)
     {
         return peers.get(otherNodeId);
     }
 
-    /** The stream of this node's entries to another one. */
+    /** Returns the stream of entries from this node to another. */
     public Pipe walTo(final int otherNodeId)
     {
         return wal.get(otherNodeId);
     }
 
-    /** The stream of what this node's journal says to another one's owner. */
+    /** Returns the stream of acknowledgements from this node to another node's owner agent. */
     public Pipe acksTo(final int otherNodeId)
     {
         return acks.get(otherNodeId);

@@ -13,8 +13,8 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 
 /**
- * Several nodes in one thread, any of which may come to own any market: the classes of production over pipes, journals
- * in memory and a clock that the test moves.
+ * Several real nodes on one thread, with in-memory streams and journals, and a clock that the test advances. Unlike in
+ * {@link TestCluster}, any node can become the owner of any market.
  */
 public final class TestNodes
 {
@@ -27,13 +27,13 @@ public final class TestNodes
     public final List<MarketDefinition> markets = new ArrayList<>();
     public final List<TestNode> nodes = new ArrayList<>();
     public long nowNs = 1;
-    /** Of markets that either node may go on with. */
+    /** Decides which node may run a market degraded. */
     public Arbiter arbiter = Arbiter.NONE;
-    /** Where nodes keep snapshots; null when they do without. */
+    /** The directory for the nodes' snapshots, or null to disable snapshots. */
     public Path snapshots;
     private final boolean[][] isCut = new boolean[NAMES.length][NAMES.length];
 
-    /** Markets are owned by alpha, with beta as their standby, unless they are said to be another's. */
+    /** Creates the nodes without starting them. Alpha owns the markets, and beta is their standby. */
     public TestNodes(final int count, final String... marketNames)
     {
         Arrays.stream(marketNames).map(TestNodes::market).forEach(markets::add);
@@ -43,7 +43,7 @@ public final class TestNodes
         }
     }
 
-    /** All nodes started, each with a client, the markets live. */
+    /** Starts all nodes, and runs until the markets are live. */
     public static TestNodes live(final int count, final String... marketNames)
     {
         final TestNodes nodes = new TestNodes(count, marketNames);
@@ -82,7 +82,7 @@ public final class TestNodes
         return nodes.get(nodeId - 1);
     }
 
-    /** Two nodes do not hear each other any more, or do again. */
+    /** Partitions two nodes from each other, or heals the partition. */
     public void cut(final int nodeId, final int otherId, final boolean value)
     {
         isCut[nodeId][otherId] = value;
@@ -94,14 +94,14 @@ public final class TestNodes
         return isCut[nodeId][otherId];
     }
 
-    /** One duty cycle of each agent that runs. */
+    /** Runs one duty cycle of each running agent. */
     public void step()
     {
         nowNs += 20_000;
         nodes.forEach(TestNode::step);
     }
 
-    /** The other nodes stand still, and do not know it. */
+    /** Runs only one node, while the others are paused. */
     public void runAloneUntil(final TestNode node, final BooleanSupplier condition)
     {
         while (!condition.getAsBoolean())
@@ -111,7 +111,7 @@ public final class TestNodes
         }
     }
 
-    /** Lets a time pass in steps small enough for heartbeats. */
+    /** Advances the clock in steps shorter than the heartbeat interval. */
     public void pass(final long durationNs)
     {
         final long endNs = nowNs + durationNs;
@@ -129,7 +129,7 @@ public final class TestNodes
         {
             if (i > 20_000)
             {
-                throw new AssertionError("it did not come: " + this);
+                throw new AssertionError("the condition never became true: " + this);
             }
 
             nowNs += TestCluster.HEARTBEAT_NS / 100;

@@ -26,18 +26,16 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * A client beside one of {@link TestNodes}: appends, asks for changes, keeps what it hears.
- */
+/** The local client of a {@link TestNode}. It sends appends and operator commands, and records the responses. */
 public final class TestOperator
 {
-    /** By sequence. */
+    /** The outcomes, by client sequence. */
     public final Map<Long, String> outcomes = new LinkedHashMap<>();
     public final List<String> answers = new ArrayList<>();
-    /** Owner and standby, as each answer names them. */
-    public final List<String> keepers = new ArrayList<>();
+    /** The "owner/standby" of each command response. */
+    public final List<String> placements = new ArrayList<>();
 
-    /** As the node names the owner of markets that it owns itself: the next one, when it is about to hand one over. */
+    /** The owner named in each successful MarketOpened. Just before a hand-over, this is the next owner. */
     public final List<String> owners = new ArrayList<>();
 
     private final Pipe requests = new Pipe();
@@ -74,7 +72,7 @@ public final class TestOperator
         requests.offer(buffer, 0, close.limit());
     }
 
-    /** At once, or as soon as there is a session. */
+    /** Sends a request now, or as soon as the session is open. */
     private void whenOpen(final Runnable request)
     {
         if (0 == sessionId)
@@ -172,7 +170,7 @@ public final class TestOperator
                     new CommandAnswerDecoder().wrapAndApplyHeader(message, offset, headerDecoder);
                 final String how = answer.code() + " W=" + answer.w();
                 answers.add(how + " " + answer.text());
-                keepers.add(answer.ownerName() + "/" + answer.standbyName());
+                placements.add(answer.ownerName() + "/" + answer.standbyName());
             }
             case MarketOpenedDecoder.TEMPLATE_ID ->
             {
@@ -185,7 +183,7 @@ public final class TestOperator
             }
             default ->
             {
-                // A session that was closed.
+                // Other messages, such as SessionClosed, are ignored.
             }
         }
 

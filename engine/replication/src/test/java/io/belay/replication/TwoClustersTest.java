@@ -86,7 +86,7 @@ class TwoClustersTest
         }
     }
 
-    private static void assertSaysItOnce(final TestNode node, final String other)
+    private static void assertReportedOnce(final TestNode node, final String other)
     {
         assertEquals(
             1,
@@ -95,7 +95,7 @@ class TwoClustersTest
         assertTrue(node.errors.stream().noneMatch((error) -> error.contains("accept-loss")), node::toString);
     }
 
-    private void goesOnOnceEmptied(final TestNode node)
+    private void assertRecoversOnceWiped(final TestNode node)
     {
         node.kill();
         node.journal = emptyJournal();
@@ -114,11 +114,11 @@ class TwoClustersTest
         startWith(beta, foreign);
 
         assertEquals(OwnerState.OPENING_STANDBY, alpha.view(BTC).state(), nodes::toString);
-        assertSaysItOnce(alpha, "beta");
-        assertSaysItOnce(beta, "alpha");
+        assertReportedOnce(alpha, "beta");
+        assertReportedOnce(beta, "alpha");
         assertEquals(List.of("1:a"), alpha.frames(BTC));
         assertEquals(List.of("1:there", "2:there, too"), beta.frames(BTC));
-        goesOnOnceEmptied(beta);
+        assertRecoversOnceWiped(beta);
     }
 
     /** Each node would run degraded if it found no standby. */
@@ -146,9 +146,9 @@ class TwoClustersTest
         nodes.pass(10 * TestNodes.SECOND_NS);
 
         assertEquals(OwnerState.OPENING_STANDBY, alpha.view(BTC).state(), nodes::toString);
-        assertSaysItOnce(alpha, "beta");
-        assertSaysItOnce(beta, "alpha");
-        goesOnOnceEmptied(beta);
+        assertReportedOnce(alpha, "beta");
+        assertReportedOnce(beta, "alpha");
+        assertRecoversOnceWiped(beta);
     }
 
     @Test
@@ -165,8 +165,8 @@ class TwoClustersTest
         nodes.pass(10 * TestNodes.SECOND_NS);
 
         assertEquals(OwnerState.OPENING_STANDBY, beta.view(BTC).state(), nodes::toString);
-        assertSaysItOnce(alpha, "beta");
-        assertSaysItOnce(beta, "alpha");
+        assertReportedOnce(alpha, "beta");
+        assertReportedOnce(beta, "alpha");
         assertEquals("DURABLE W=1", alpha.append(BTC, "b"));
     }
 
@@ -179,9 +179,9 @@ class TwoClustersTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         startWith(alpha, foreign);
 
-        assertSaysItOnce(alpha, "beta");
-        assertSaysItOnce(beta, "alpha");
-        goesOnOnceEmptied(alpha);
+        assertReportedOnce(alpha, "beta");
+        assertReportedOnce(beta, "alpha");
+        assertRecoversOnceWiped(alpha);
     }
 
     @Test
@@ -195,12 +195,12 @@ class TwoClustersTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
         startWith(beta, foreign);
 
-        assertSaysItOnce(alpha, "beta");
-        assertSaysItOnce(beta, "alpha");
+        assertReportedOnce(alpha, "beta");
+        assertReportedOnce(beta, "alpha");
         final String refused = alpha.command(Command.ASSIGN, BTC, "beta", true, false);
         assertTrue(refused.startsWith("REFUSED") && refused.contains("another cluster"), refused);
         assertEquals(List.of("1:there"), beta.frames(BTC));
-        goesOnOnceEmptied(beta);
+        assertRecoversOnceWiped(beta);
     }
 
     @Test

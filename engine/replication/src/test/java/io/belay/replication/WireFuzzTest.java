@@ -23,10 +23,10 @@ class WireFuzzTest
         {
             final FuzzedWire wire = new FuzzedWire(random);
 
-            return told(wire, () ->
+            return runRound(wire, () ->
             {
                 disturb(wire, random, wire::injectRecognizable);
-                wire.checkGoesOn();
+                wire.checkRecovers();
                 wire.checkAcknowledged(true);
                 wire.checkJournals();
             });
@@ -41,7 +41,7 @@ class WireFuzzTest
         {
             final FuzzedWire wire = new FuzzedWire(random);
 
-            return told(wire, () ->
+            return runRound(wire, () ->
             {
                 disturb(wire, random, wire::inject);
                 wire.checkJournals();
@@ -60,7 +60,7 @@ class WireFuzzTest
         }
     }
 
-    private static boolean told(final FuzzedWire wire, final Runnable round)
+    private static boolean runRound(final FuzzedWire wire, final Runnable round)
     {
         try
         {
@@ -71,6 +71,6 @@ class WireFuzzTest
             throw new AssertionError(ex + " after\n" + wire.injected(), ex);
         }
 
-        return wire.wasNoticed();
+        return wire.wasDetected();
     }
 }

@@ -42,7 +42,7 @@ class CycleCatalogTest
         assertEquals(1, catalog.sequenceNotAfter(MARKET, 29));
         assertEquals(123, catalog.sequenceNotAfter(MARKET, 30));
         assertEquals(123, catalog.sequenceNotAfter(MARKET, 60));
-        assertEquals(164, catalog.sequenceNotAfter(MARKET, 70), "it is dead everywhere, so it is yet to come");
+        assertEquals(164, catalog.sequenceNotAfter(MARKET, 70), "superseded in every file, so not written yet");
     }
 
     @Test

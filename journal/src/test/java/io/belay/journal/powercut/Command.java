@@ -10,9 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/**
- * Runs programs of the system to their ends.
- */
+/** Runs system programs. */
 final class Command
 {
     private static final long TIMEOUT_S = 120;
@@ -21,7 +19,7 @@ final class Command
     {
     }
 
-    /** Answers what it said; throws when it failed. */
+    /** Runs a program to completion, and returns its output. Throws if it fails or times out. */
     static String run(final String... command) throws IOException
     {
         final String program = find(command[0]);
@@ -31,18 +29,18 @@ final class Command
         }
 
         command[0] = program;
-        final Path said = Files.createTempFile("command", ".txt");
+        final Path outputFile = Files.createTempFile("command", ".txt");
         try
         {
             final Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true).redirectOutput(said.toFile()).start();
+                .redirectErrorStream(true).redirectOutput(outputFile.toFile()).start();
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS))
             {
                 process.destroyForcibly();
-                throw new IOException(List.of(command) + " did not end in " + TIMEOUT_S + " s");
+                throw new IOException(List.of(command) + " did not exit within " + TIMEOUT_S + " s");
             }
 
-            final String text = Files.readString(said, StandardCharsets.UTF_8).strip();
+            final String text = Files.readString(outputFile, StandardCharsets.UTF_8).strip();
             if (0 != process.exitValue())
             {
                 throw new IOException(List.of(command) + " failed: " + text);
@@ -57,17 +55,17 @@ final class Command
         }
         finally
         {
-            Files.deleteIfExists(said);
+            Files.deleteIfExists(outputFile);
         }
     }
 
-    /** Where a program is, also when the administrator's folders are not on the path; or null. */
+    /** Searches the path and the sbin directories for a program. Returns null if it is not installed. */
     static String find(final String program)
     {
         final String path = String.valueOf(System.getenv("PATH"));
 
         return Stream.concat(Stream.of(path.split(File.pathSeparator, -1)), Stream.of("/usr/sbin", "/sbin"))
-            .map(folder -> Path.of(folder, program))
+            .map(directory -> Path.of(directory, program))
             .filter(Files::isExecutable)
             .map(Path::toString)
             .findFirst()

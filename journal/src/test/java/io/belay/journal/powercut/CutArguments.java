@@ -7,23 +7,23 @@ import io.belay.journal.RiggedDisk.Omission;
 import io.belay.journal.WriteMode;
 
 /**
- * What a process under test is started with.
+ * The arguments of a writer or recovery process.
  *
- * @param journal     its directory.
- * @param witness     memory shared with the one that cuts.
- * @param generations file that says who wrote what.
- * @param seed        of the frames.
- * @param cycleBytes  size of a cycle file.
- * @param blockBytes  how much the queue maps at a time.
- * @param retention   bytes to keep, 0 for all.
- * @param omission    step of the recipe that is left out.
- * @param isHeld      whether the process is to wait at a step.
- * @param mode        how entries get into the files.
- * @param acked       sequence up to which all was acknowledged; for a recovery.
+ * @param journal the journal's directory.
+ * @param progressFile the file of the {@link SharedProgress}.
+ * @param generations the file of the {@link Generations}.
+ * @param seed the seed of the frames.
+ * @param cycleBytes the size of a cycle file.
+ * @param blockBytes the number of bytes that the queue maps at a time.
+ * @param retention the number of bytes to retain, or 0 for all.
+ * @param omission the fsyncs to omit.
+ * @param isHeld whether the process can be paused at a step.
+ * @param mode the write mode.
+ * @param acked the last acknowledged sequence; only used by a recovery.
  */
 record CutArguments(
     Path journal,
-    Path witness,
+    Path progressFile,
     Path generations,
     long seed,
     int cycleBytes,
@@ -45,7 +45,7 @@ record CutArguments(
     String[] toArray()
     {
         return new String[]{
-            journal.toString(), witness.toString(), generations.toString(), String.valueOf(seed),
+            journal.toString(), progressFile.toString(), generations.toString(), String.valueOf(seed),
             String.valueOf(cycleBytes), String.valueOf(blockBytes), String.valueOf(retention), omission.name(),
             String.valueOf(isHeld), mode.name(), String.valueOf(acked)};
     }
@@ -62,10 +62,10 @@ record CutArguments(
         return Omission.NOTHING == omission && !isHeld;
     }
 
-    CutArguments with(final Path otherWitness, final boolean held, final long ackedSequence)
+    CutArguments with(final Path otherProgressFile, final boolean held, final long ackedSequence)
     {
         return new CutArguments(
-            journal, otherWitness, generations, seed, cycleBytes, blockBytes, retention, omission, held, mode,
+            journal, otherProgressFile, generations, seed, cycleBytes, blockBytes, retention, omission, held, mode,
             ackedSequence);
     }
 }

@@ -18,13 +18,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * A process that looks at what a cut has left, recovers it, compares every entry, goes on writing, closes, and looks
- * again.
+ * A process that verifies a journal after a power cut, recovers it, compares every entry, appends more, closes it, and verifies
+ * it again.
  */
 public final class CutRecovery implements JournalListener
 {
     private static final int READ_LIMIT = 1000;
-    /** Verify's exit code for a directory that is not there, or holds no file of a journal yet. */
+    /** The exit status of verify for a directory that is missing or has no journal files yet. */
     private static final int NO_JOURNAL = 6;
 
     private final CutArguments arguments;
@@ -34,8 +34,8 @@ public final class CutRecovery implements JournalListener
     private int verifyExitCode;
     private long junkBytes;
     private long junkBytesBefore;
-    private long walked;
-    private String walkEnd = "";
+    private long scanned;
+    private String scanEnd = "";
     private long recovered;
     private long openMs;
     private long last;
@@ -45,21 +45,16 @@ public final class CutRecovery implements JournalListener
     private CutRecovery(final CutArguments arguments) throws IOException
     {
         this.arguments = arguments;
-        this.sharedProgress = SharedProgress.open(arguments.witness());
+        this.sharedProgress = SharedProgress.open(arguments.progressFile());
         this.frames = new SeededFrames(arguments.seed());
         this.generations = Generations.read(arguments.generations());
         this.stepsLeft = sharedProgress.holdStep();
     }
 
-    /**
-     * Prints a verdict.
-     *
-     * @param args as {@link CutArguments} has them.
-     * @throws IOException when the other file system has a fault.
-     */
+    /** Prints a {@link Verdict}. The arguments are those of {@link CutArguments}. */
     public static void main(final String[] args) throws IOException
     {
-        Parent.endWith();
+        Parent.haltOnExit();
         System.out.println(new CutRecovery(CutArguments.parse(args)).run().line());
     }
 
@@ -67,7 +62,7 @@ public final class CutRecovery implements JournalListener
     {
         verifyAsIs();
         junkBytesBefore = junkBytes;
-        walk();
+        scan();
         final long beginNs = System.nanoTime();
         sharedProgress.opening();
         try (ChronicleJournal journal = open())
@@ -92,26 +87,26 @@ public final class CutRecovery implements JournalListener
 
     private Verdict verdict(final Outcome outcome, final String detail)
     {
-        return new Verdict(outcome, walked, recovered, openMs, junkBytesBefore, detail + walkEnd);
+        return new Verdict(outcome, scanned, recovered, openMs, junkBytesBefore, detail + scanEnd);
     }
 
-    /** What was wrong before anything was repaired, though the journal opens and nothing is lost. */
+    /** Returns the problem that the checks before recovery have found, or null. */
     private String faultBefore()
     {
-        if (walked < arguments.acked())
+        if (scanned < arguments.acked())
         {
-            return "a reader from outside sees only " + walked;
+            return "an external reader sees only " + scanned;
         }
 
-        if (walked > recovered)
+        if (scanned > recovered)
         {
-            return "a reader from outside saw " + walked + ", and recovery kept " + recovered;
+            return "an external reader saw " + scanned + ", and recovery kept " + recovered;
         }
 
-        return verifyExitCode == 0 || verifyExitCode == NO_JOURNAL ? null : "verify ended with " + verifyExitCode;
+        return verifyExitCode == 0 || verifyExitCode == NO_JOURNAL ? null : "verify exited with status " + verifyExitCode;
     }
 
-    /** Damage there is none, but behind the end there may be rests of what nobody was promised. */
+    /** A power cut must cause no corruption, but may leave unacknowledged bytes after the last valid entry. */
     private void verifyAsIs()
     {
         final Verification verification = Verification.of(arguments.journal());
@@ -123,11 +118,11 @@ public final class CutRecovery implements JournalListener
     {
         return arguments.isHeld() ?
             RiggedDisk.open(
-                arguments.config(), SystemEpochClock.INSTANCE, this, arguments.omission(), this::beforeForce) :
+                arguments.config(), SystemEpochClock.INSTANCE, this, arguments.omission(), this::beforeFsync) :
             ChronicleJournal.open(arguments.config(), SystemEpochClock.INSTANCE, this);
     }
 
-    private void beforeForce()
+    private void beforeFsync()
     {
         if (0 == stepsLeft)
         {
@@ -137,8 +132,8 @@ public final class CutRecovery implements JournalListener
         stepsLeft = Math.max(SharedProgress.NO_STEP, stepsLeft - 1);
     }
 
-    /** Reads the files as they are; behind what was acknowledged anything may lie. */
-    private void walk() throws IOException
+    /** Reads the files before recovery. Anything may follow the last acknowledged entry. */
+    private void scan() throws IOException
     {
         if (!Files.isDirectory(arguments.journal()))
         {
@@ -153,14 +148,14 @@ public final class CutRecovery implements JournalListener
         }
         catch (final NoSuchFileException ex)
         {
-            walkEnd = "; there was no journal yet";
+            scanEnd = "; there was no journal yet";
         }
         catch (final CorruptJournalException | UncheckedIOException ex)
         {
-            walkEnd = "; the walk ended: " + ex.getMessage();
+            scanEnd = "; the scan ended: " + ex.getMessage();
         }
 
-        walked = last;
+        scanned = last;
     }
 
     private void readAll(final JournalReader reader)
@@ -187,7 +182,7 @@ public final class CutRecovery implements JournalListener
         return true;
     }
 
-    /** Answers what is wrong, or null. */
+    /** Checks the journal, appends across a roll, and checks it again. Returns the problem found, or null. */
     private String continueWith(final ChronicleJournal journal) throws IOException
     {
         if (journal.firstSequence() > 1 && 0 == arguments.retention())
@@ -249,7 +244,7 @@ public final class CutRecovery implements JournalListener
         verifyAsIs();
         if (0 != verifyExitCode || 0 != junkBytes)
         {
-            return "verify ended with " + verifyExitCode + " and found " + junkBytes + " bytes of junk after a close";
+            return "verify exited with status " + verifyExitCode + " and found " + junkBytes + " bytes of junk after a close";
         }
 
         try (ChronicleJournal journal = ChronicleJournal.open(arguments.config(), SystemEpochClock.INSTANCE))

@@ -3,32 +3,32 @@ package io.belay.journal.powercut;
 import io.belay.journal.RiggedDisk.Omission;
 
 /**
- * One cut and what came of it.
+ * The result of one power cut.
  *
- * @param variant      how it was cut.
- * @param fileSystem   on which.
- * @param omission     step of the recipe that was left out.
- * @param saying       what the writer had promised.
- * @param recoveryCuts how often a recovery was cut before the one that was let through.
- * @param verdict      what was there afterwards.
+ * @param variant how the power was cut.
+ * @param fileSystem the journal's file system.
+ * @param omission the omitted fsyncs.
+ * @param progress the writer's progress at the cut.
+ * @param recoveryCuts the number of recoveries that were cut before one was allowed to finish.
+ * @param verdict what the last recovery found.
  */
 record CutResult(
     Variant variant,
     FileSystem fileSystem,
     Omission omission,
-    SharedProgress.Saying saying,
+    SharedProgress.Snapshot progress,
     int recoveryCuts,
     Verdict verdict)
 {
-    /** How many frames this writer had had acknowledged. */
+    /** Returns the number of frames that this writer has acknowledged. */
     long acked()
     {
-        return saying.acked() - saying.firstSequence() + 1;
+        return progress.acked() - progress.firstSequence() + 1;
     }
 
     long lost()
     {
-        return verdict.lost(saying.acked());
+        return verdict.lost(progress.acked());
     }
 
     boolean isRight()
@@ -41,9 +41,9 @@ record CutResult(
     {
         return fileSystem.label() + ", " + variant.label() +
             (Omission.NOTHING == omission ? "" : ", without " + omission) + ": " + acked() + " acked, " +
-            saying.rolls() + " rolls" + (saying.isInRoll() ? ", in a roll" : "") +
+            progress.rolls() + " rolls" + (progress.isInRoll() ? ", in a roll" : "") +
             (0 == recoveryCuts ? "" : ", recovery cut " + recoveryCuts + " times") + ", " + lost() + " lost, " +
-            (verdict.recovered() - saying.acked()) + " more than acked, " + verdict.junkBytes() +
+            (verdict.recovered() - progress.acked()) + " more than acked, " + verdict.junkBytes() +
             " B of junk, opened in " + verdict.openMs() + " ms, " + verdict.outcome() + ' ' + verdict.detail();
     }
 }

@@ -6,9 +6,7 @@ import java.util.function.Predicate;
 
 import io.belay.journal.RiggedDisk.Omission;
 
-/**
- * Results in the form that a page of documentation has them.
- */
+/** Formats results as Markdown tables. */
 final class CutTable
 {
     private final List<CutResult> results;
@@ -18,12 +16,12 @@ final class CutTable
         this.results = List.copyOf(results);
     }
 
-    /** Sound journals, by variant and in all. */
+    /** Returns the table for journals that omit no fsync, by variant and in total. */
     String sound()
     {
         final StringBuilder table = new StringBuilder()
             .append("| variant | cuts ext4 + xfs | of them in a roll | cuts in recovery | rolls | frames acked | " +
-                "acked frames lost (cuts) | junk behind the end | seen by a reader before recovery | " +
+                "acked frames lost (cuts) | junk after the end | seen by a reader before recovery | " +
                 "recovery right | opened within |\n")
             .append("|---|---|---|---|---|---|---|---|---|---|---|\n");
         for (final Variant variant : Variant.values())
@@ -40,13 +38,13 @@ final class CutTable
     private void row(final StringBuilder table, final String label, final Predicate<CutResult> which)
     {
         final List<CutResult> rows = results.stream().filter(which).toList();
-        final long seen = rows.stream().filter(result -> result.verdict().walked() >= result.saying().acked()).count();
+        final long seen = rows.stream().filter(result -> result.verdict().scanned() >= result.progress().acked()).count();
         table.append(String.format(
             Locale.ROOT, "| %s | %d + %d | %d | %d | %,d | %,d | %,d (%d) | %d | %d of %d | %d of %d | %,d ms |%n",
             label, on(FileSystem.EXT4, rows), on(FileSystem.XFS, rows),
-            rows.stream().filter(result -> result.saying().isInRoll()).count(),
+            rows.stream().filter(result -> result.progress().isInRoll()).count(),
             rows.stream().mapToInt(CutResult::recoveryCuts).sum(),
-            rows.stream().mapToLong(result -> result.saying().rolls()).sum(),
+            rows.stream().mapToLong(result -> result.progress().rolls()).sum(),
             rows.stream().mapToLong(CutResult::acked).sum(),
             rows.stream().mapToLong(CutResult::lost).sum(), lossy(rows),
             rows.stream().filter(result -> result.verdict().junkBytes() > 0).count(), seen, rows.size(),
@@ -54,7 +52,7 @@ final class CutTable
             rows.stream().mapToLong(result -> result.verdict().openMs()).max().orElse(0)));
     }
 
-    /** Journals that leave out a step. */
+    /** Returns the table for the control group, whose journals omit some fsyncs. */
     String control()
     {
         final StringBuilder table = new StringBuilder()
@@ -82,7 +80,7 @@ final class CutTable
         return switch (omission)
         {
             case NOTHING -> "nothing";
-            case EVERY_FORCE -> "every force";
+            case EVERY_FSYNC -> "every fsync";
             case FILE_START -> "the start of each file";
             case ROLLED_FILE -> "the end of the file that a roll ends";
             case DIRECTORY -> "the directories";

@@ -11,9 +11,7 @@ import io.belay.journal.RiggedDisk;
 import io.belay.wire.FrameBatch;
 import org.agrona.concurrent.SystemEpochClock;
 
-/**
- * A process that appends in a closed loop until it is killed: a batch, a sync, and only then the acknowledgement.
- */
+/** A process that repeats three steps until it is killed: append some entries, fsync them, and acknowledge them. */
 public final class CutWriter implements JournalListener
 {
     private static final int BATCH_MAX = 64;
@@ -29,30 +27,25 @@ public final class CutWriter implements JournalListener
     private CutWriter(final CutArguments arguments) throws IOException
     {
         this.arguments = arguments;
-        this.sharedProgress = SharedProgress.open(arguments.witness());
+        this.sharedProgress = SharedProgress.open(arguments.progressFile());
         this.frames = new SeededFrames(arguments.seed());
     }
 
-    /**
-     * Writes.
-     *
-     * @param args as {@link CutArguments} has them.
-     * @throws IOException when the other file system has a fault.
-     */
+    /** The arguments are those of {@link CutArguments}. */
     public static void main(final String[] args) throws IOException
     {
-        Parent.endWith();
+        Parent.haltOnExit();
         new CutWriter(CutArguments.parse(args)).run();
     }
 
     private void run() throws IOException
     {
         sharedProgress.opening();
-        // The control, and a writer that is held at a step, need a disk that tells; any other has the journal's own.
+        // Use the production disk, unless fsyncs must be omitted or the writer must pause at a step.
         journal = arguments.isDiskPlain() ?
             ChronicleJournal.open(arguments.config(), SystemEpochClock.INSTANCE, this) :
             RiggedDisk.open(
-                arguments.config(), SystemEpochClock.INSTANCE, this, arguments.omission(), this::beforeForce);
+                arguments.config(), SystemEpochClock.INSTANCE, this, arguments.omission(), this::beforeFsync);
         journal.allowStoredBatches(true);
         startHousekeeping(journal.housekeeping());
 
@@ -126,7 +119,7 @@ public final class CutWriter implements JournalListener
         step();
     }
 
-    private void beforeForce()
+    private void beforeFsync()
     {
         if (Thread.currentThread() == journalThread)
         {
@@ -134,8 +127,8 @@ public final class CutWriter implements JournalListener
         }
         else if (SharedProgress.NO_STEP != stepsLeft)
         {
-            // The housekeeping thread waits too: on ext4 what it forces puts the names of others on the disk as well.
-            SharedProgress.awaitEnd();
+            // Pause housekeeping too: on ext4, its fsyncs would also persist the directory entries of other files.
+            SharedProgress.parkForever();
         }
     }
 

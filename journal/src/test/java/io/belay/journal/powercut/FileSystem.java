@@ -3,9 +3,7 @@ package io.belay.journal.powercut;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * A kind of file system that can be made, mounted and stopped at once.
- */
+/** A type of file system that supports an immediate shutdown. */
 enum FileSystem
 {
     EXT4("ext4", "-F"),
@@ -20,7 +18,7 @@ enum FileSystem
         this.force = force;
     }
 
-    /** Its name in the kernel and in tables. */
+    /** Returns the kernel's name for this file system. */
     String label()
     {
         return label;

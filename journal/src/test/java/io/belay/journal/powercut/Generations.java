@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which process wrote which sequences of a journal: each notes its first one, in a file that no cut reaches, before it
- * appends anything.
+ * Records which process wrote which sequences of a journal. Before it appends, each process adds its first sequence to a file
+ * that power cuts do not affect.
  */
 final class Generations
 {
@@ -34,7 +34,7 @@ final class Generations
         return generations;
     }
 
-    /** Notes one more and answers its number. */
+    /** Records a new generation, and returns its number. */
     int begin(final long firstSequence) throws IOException
     {
         if (!starts.isEmpty() && firstSequence < starts.get(starts.size() - 1))
@@ -51,7 +51,7 @@ final class Generations
         return starts.size();
     }
 
-    /** The last that began at or before a sequence, 0 when there is none. */
+    /** Returns the last generation that began at or before a sequence, or 0. */
     int of(final long sequence)
     {
         int generation = starts.size();

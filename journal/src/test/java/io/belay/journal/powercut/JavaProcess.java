@@ -9,33 +9,24 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.support.child.Jvm;
 
-/**
- * Another Java process with the class path of this one, whose words go to a file.
- */
+/** A child JVM with this JVM's class path, whose output goes to a file. */
 public final class JavaProcess implements AutoCloseable
 {
     private final Process process;
-    private final Path said;
+    private final Path outputFile;
 
-    private JavaProcess(final Process process, final Path said)
+    private JavaProcess(final Process process, final Path outputFile)
     {
         this.process = process;
-        this.said = said;
+        this.outputFile = outputFile;
     }
 
-    /**
-     * Starts it, without assertions.
-     *
-     * @param main class to run.
-     * @param said file for its words.
-     * @param args of it.
-     * @return the process.
-     * @throws IOException when it cannot be started.
-     */
-    public static JavaProcess start(final Class<?> main, final Path said, final String... args) throws IOException
+    /** Starts a main class with assertions disabled. */
+    public static JavaProcess start(final Class<?> main, final Path outputFile, final String... args) throws IOException
     {
         return new JavaProcess(
-            new ProcessBuilder(Jvm.small(main, args)).redirectErrorStream(true).redirectOutput(said.toFile()).start(), said);
+            new ProcessBuilder(Jvm.small(main, args)).redirectErrorStream(true).redirectOutput(outputFile.toFile()).start(),
+            outputFile);
     }
 
     boolean isAlive()
@@ -43,28 +34,19 @@ public final class JavaProcess implements AutoCloseable
         return process.isAlive();
     }
 
-    /**
-     * Waits for it.
-     *
-     * @param timeoutS at the longest, in seconds.
-     * @return whether it ended by itself in time.
-     * @throws InterruptedException when the thread was interrupted.
-     */
+    /** Waits for the process to exit, and returns false on a timeout. */
     public boolean await(final long timeoutS) throws InterruptedException
     {
         return process.waitFor(timeoutS, TimeUnit.SECONDS);
     }
 
-    /**
-     * @return the lines of its words.
-     * @throws IOException when they cannot be read.
-     */
-    public List<String> said() throws IOException
+    /** Returns the lines that the process has printed. */
+    public List<String> output() throws IOException
     {
-        return Files.readAllLines(said, StandardCharsets.UTF_8);
+        return Files.readAllLines(outputFile, StandardCharsets.UTF_8);
     }
 
-    /** Kills it, as only a kernel can, and waits until it is gone. */
+    /** Kills the process with SIGKILL, and waits for it to exit. */
     @Override
     public void close()
     {

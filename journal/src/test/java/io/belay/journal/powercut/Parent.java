@@ -11,8 +11,8 @@ final class Parent
     {
     }
 
-    /** This process ends as soon as that one does, so that nothing goes on writing to what nobody will unmount. */
-    static void endWith()
+    /** Halts this process when the parent exits, so that no orphan keeps writing to the mounted volume. */
+    static void haltOnExit()
     {
         final Thread thread = new Thread(Parent::await, "parent");
         thread.setDaemon(true);

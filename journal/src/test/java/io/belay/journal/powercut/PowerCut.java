@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import io.belay.journal.RiggedDisk.Omission;
 
 /**
- * One cut: a writer runs, its file system loses its power, the writer is killed, the power comes back, and a recovery
- * says what is there.
+ * One power cut: runs a writer, shuts down its file system, kills the writer, mounts the file system again, and runs a recovery
+ * that reports what has survived.
  */
 final class PowerCut
 {
@@ -30,10 +30,10 @@ final class PowerCut
     private final WriteBackPlan writeBacks;
 
     /**
-     * @param storage   that is cut, with or without a journal on it.
-     * @param work      folder on another file system.
-     * @param arguments of the writer, but for its witness.
-     * @param runMs     longest time that the writer runs.
+     * @param storage the storage that loses power. It may already have a journal.
+     * @param work a directory on another file system.
+     * @param arguments the writer's arguments, in which the progress file is replaced.
+     * @param runMs the maximum time that the writer runs.
      */
     PowerCut(
         final Storage storage,
@@ -56,22 +56,22 @@ final class PowerCut
 
     CutResult run() throws IOException, InterruptedException
     {
-        final SharedProgress.Saying saying = Variant.IN_CREATION == variant ? SharedProgress.Saying.NOTHING : cutWriter();
+        final SharedProgress.Snapshot progress = Variant.IN_CREATION == variant ? SharedProgress.Snapshot.NOTHING : cutWriter();
         int recoveryCuts = 0;
         for (int i = variant.isInRecovery() ? 1 + random.nextInt(3) : 0; i > 0; i--)
         {
-            recoveryCuts += cutRecovery(saying.acked()) ? 1 : 0;
+            recoveryCuts += cutRecovery(progress.acked()) ? 1 : 0;
         }
 
         return new CutResult(
-            variant, fileSystem, arguments.omission(), saying, recoveryCuts, recover(saying.acked()));
+            variant, fileSystem, arguments.omission(), progress, recoveryCuts, recover(progress.acked()));
     }
 
-    private SharedProgress.Saying cutWriter() throws IOException
+    private SharedProgress.Snapshot cutWriter() throws IOException
     {
         final Variant.Moment moment = moment();
         final boolean isHeld = Variant.Moment.HELD_AT_ROLL == moment;
-        final SharedProgress.Saying saying;
+        final SharedProgress.Snapshot progress;
         try (SharedProgress sharedProgress = SharedProgress.create(work);
             JavaProcess writer = start(CutWriter.class, arguments.with(sharedProgress.path(), isHeld, 0)))
         {
@@ -79,22 +79,22 @@ final class PowerCut
             try (PowerSwitch power = PowerSwitch.open(sharedProgress, storage.power()))
             {
                 await(moment, sharedProgress, writer);
-                saying = power.cut(writeBacks.plan(sharedProgress.cycleOffset()));
+                progress = power.cut(writeBacks.plan(sharedProgress.cycleOffset()));
             }
         }
 
         storage.restart();
 
-        return saying;
+        return progress;
     }
 
-    /** A step that is left out at rolls only is missed only right after the acknowledgement of one. */
+    /** Omitting an fsync of a roll loses data only if the cut comes right after the roll's acknowledgement. */
     private Variant.Moment moment()
     {
         return switch (arguments.omission())
         {
             case NOTHING -> variant.moment(random);
-            case EVERY_FORCE, FILE_START, RECOVERED_COPY -> Variant.Moment.ANY_TIME;
+            case EVERY_FSYNC, FILE_START, RECOVERED_COPY -> Variant.Moment.ANY_TIME;
             case ROLLED_FILE, DIRECTORY -> Variant.Moment.HELD_AT_ROLL;
         };
     }
@@ -142,7 +142,8 @@ final class PowerCut
         {
             if (!isAlive || System.nanoTime() - endNs > 0)
             {
-                throw new IOException("what was waited for did not happen; the process said " + process.said());
+                throw new IOException("the process exited or timed out before the expected step; its output: " +
+                    process.output());
             }
 
             LockSupport.parkNanos(20_000);
@@ -150,13 +151,13 @@ final class PowerCut
         }
     }
 
-    /** Whether the recovery was cut before the journal was open. */
+    /** Cuts the power during a recovery, and returns whether the journal was still being opened. */
     private boolean cutRecovery(final long acked) throws IOException
     {
-        // A copy that was not forced is missed once the original has surely lost its name: when all is done.
+        // Omitting the copy's fsync loses data only once the original has been replaced, so let that recovery finish.
         final boolean isControl = Omission.NOTHING != arguments.omission();
         final boolean isHeld = isControl || 0 != random.nextInt(3);
-        final SharedProgress.Saying saying;
+        final SharedProgress.Snapshot progress;
         try (SharedProgress sharedProgress = SharedProgress.create(work))
         {
             sharedProgress.holdStep(
@@ -166,17 +167,17 @@ final class PowerCut
             {
                 await(recovery, () -> 0 != sharedProgress.phase());
                 pause(isHeld ? 0 : random.nextInt(OPENING_MS));
-                // It may also refuse to open, which the last recovery will say.
+                // The journal may also refuse to open, which the last recovery reports.
                 await(recovery, () ->
                     !isHeld || sharedProgress.isHeld() || SharedProgress.OPEN == sharedProgress.phase() || !recovery.isAlive());
 
-                saying = power.cut(writeBacks.plan(0));
+                progress = power.cut(writeBacks.plan(0));
             }
         }
 
         storage.restart();
 
-        return SharedProgress.OPENING == saying.phase();
+        return SharedProgress.OPENING == progress.phase();
     }
 
     private Verdict recover(final long acked) throws IOException, InterruptedException
@@ -186,14 +187,14 @@ final class PowerCut
         {
             if (!recovery.await(TIMEOUT_S))
             {
-                return Verdict.wrong("the recovery did not end: " + recovery.said());
+                return Verdict.wrong("the recovery timed out: " + recovery.output());
             }
 
-            return recovery.said().stream()
+            return recovery.output().stream()
                 .map(Verdict::parse)
                 .filter(verdict -> null != verdict)
                 .findFirst()
-                .orElse(Verdict.wrong("no verdict: " + recovery.said()));
+                .orElse(Verdict.wrong("no verdict: " + recovery.output()));
         }
     }
 }

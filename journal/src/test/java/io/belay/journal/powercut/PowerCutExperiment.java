@@ -12,14 +12,14 @@ import io.belay.journal.RiggedDisk.Omission;
 import io.belay.journal.WriteMode;
 
 /**
- * Many cuts on one kind of file system, all variants in turn. A journal is cut up to three times, with a recovery
- * between, so that later cuts meet a journal with a past.
+ * Runs power cuts of every variant on one type of file system. Each journal is cut up to three times, so that later cuts hit a
+ * journal that has already been recovered.
  */
 final class PowerCutExperiment
 {
-    private static final int LIVES = 3;
+    private static final int CUTS_PER_JOURNAL = 3;
     private static final int[] CYCLE_MIB = {8, 16, 32};
-    /** With retention, a cut also meets the deletion of files. */
+    /** With retention, a cut can also hit the deletion of files. */
     private static final long KEPT_CYCLES = 3;
 
     private final FileSystem fileSystem;
@@ -30,9 +30,9 @@ final class PowerCutExperiment
     private int storages;
 
     /**
-     * @param directory for images, mount points and what the processes say.
-     * @param runMs     longest time that a writer runs.
-     * @param onResult  is told each result at once.
+     * @param directory receives the images, mount points and process output.
+     * @param runMs the maximum time that a writer runs.
+     * @param onResult called after each cut.
      */
     PowerCutExperiment(
         final FileSystem fileSystem,
@@ -48,7 +48,7 @@ final class PowerCutExperiment
         this.onResult = onResult;
     }
 
-    /** Cuts so many journals that are sound. */
+    /** Runs a number of cuts on journals that omit no fsync. */
     List<CutResult> cut(final int cuts) throws IOException, InterruptedException
     {
         final List<CutResult> results = new ArrayList<>();
@@ -56,39 +56,39 @@ final class PowerCutExperiment
         for (int i = 0; i < variants.length; i++)
         {
             final int share = cuts / variants.length + (i < cuts % variants.length ? 1 : 0);
-            final int lives = Variant.IN_CREATION == variants[i] ? 1 : LIVES;
-            for (int done = 0; done < share; done += lives)
+            final int cutsPerJournal = Variant.IN_CREATION == variants[i] ? 1 : CUTS_PER_JOURNAL;
+            for (int done = 0; done < share; done += cutsPerJournal)
             {
-                results.addAll(live(variants[i], Omission.NOTHING, Math.min(lives, share - done)));
+                results.addAll(cutOneJournal(variants[i], Omission.NOTHING, Math.min(cutsPerJournal, share - done)));
             }
         }
 
         return results;
     }
 
-    /** Cuts journals that leave out a step. */
+    /** Runs the control group: cuts on journals that omit some fsyncs. */
     List<CutResult> control(final Omission omission, final int cuts) throws IOException, InterruptedException
     {
         final List<CutResult> results = new ArrayList<>();
         for (int i = 0; i < cuts; i++)
         {
-            results.addAll(live(
+            results.addAll(cutOneJournal(
                 Omission.RECOVERED_COPY == omission ? Variant.IN_RECOVERY : Variant.PLAIN, omission, 1));
         }
 
         return results;
     }
 
-    /** The one that is asked for, else both in turn, and not the same first on each file system. */
+    /** Returns the mode set by the system property. Otherwise alternates, starting with a different mode on each file system. */
     private WriteMode mode()
     {
-        final String asked = System.getProperty("belay.test.write.mode");
+        final String configured = System.getProperty("belay.test.write.mode");
 
-        return null != asked ? WriteMode.valueOf(asked) :
+        return null != configured ? WriteMode.valueOf(configured) :
             FileSystem.EXT4 == fileSystem == (0 == storages % 2) ? WriteMode.DIRECT : WriteMode.QUEUE;
     }
 
-    private List<CutResult> live(final Variant variant, final Omission omission, final int lives)
+    private List<CutResult> cutOneJournal(final Variant variant, final Omission omission, final int cutsPerJournal)
         throws IOException, InterruptedException
     {
         final Path work = Files.createDirectories(
@@ -105,7 +105,7 @@ final class PowerCutExperiment
                 Omission.NOTHING == omission && random.nextBoolean() ? KEPT_CYCLES * cycleBytes : 0,
                 omission, false, mode(), 0);
             boolean isRight = true;
-            for (int i = 0; i < lives && isRight; i++)
+            for (int i = 0; i < cutsPerJournal && isRight; i++)
             {
                 final CutResult result =
                     new PowerCut(storage, fileSystem, variant, work, arguments, random, runMs).run();

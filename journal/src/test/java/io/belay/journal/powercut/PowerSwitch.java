@@ -11,8 +11,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A small process that stops file systems at once. It is started ahead, so that the cut itself is one line of input;
- * and it is a script, since a system call of this kind cannot be made from Java without native code.
+ * A helper process that shuts down file systems immediately. It is started in advance, so that a cut only takes one line of
+ * input. It is a Perl script because Java cannot make the system call without native code.
  */
 final class PowerSwitch implements AutoCloseable
 {
@@ -69,10 +69,10 @@ final class PowerSwitch implements AutoCloseable
     }
 
     /**
-     * Has some ranges written back, in this order, then cuts. What the witness had said before the first file system
-     * stopped is all that counts.
+     * Writes back the ranges in order, and then cuts the power. Returns the progress that was recorded just before the first file
+     * system was shut down.
      */
-    SharedProgress.Saying cut(final List<WriteBack> writeBacks) throws IOException
+    SharedProgress.Snapshot cut(final List<WriteBack> writeBacks) throws IOException
     {
         for (final WriteBack writeBack : writeBacks)
         {
@@ -81,13 +81,13 @@ final class PowerSwitch implements AutoCloseable
 
         in.write("cut\n");
         in.flush();
-        final String said = out.readLine();
-        if (null == said || !said.matches("[0-9a-f]{256}"))
+        final String response = out.readLine();
+        if (null == response || !response.matches("[0-9a-f]{256}"))
         {
-            throw new IOException("the power switch failed: " + said);
+            throw new IOException("the power switch failed: " + response);
         }
 
-        return SharedProgress.Saying.of(HexFormat.of().parseHex(said));
+        return SharedProgress.Snapshot.of(HexFormat.of().parseHex(response));
     }
 
     @Override
@@ -96,7 +96,7 @@ final class PowerSwitch implements AutoCloseable
         process.destroyForcibly().onExit().join();
     }
 
-    /** A range of a file that the kernel writes to the device of its own accord. */
+    /** A file range to write to the device, in imitation of the kernel's background write-back. */
     record WriteBack(Path path, long offset, long length)
     {
     }

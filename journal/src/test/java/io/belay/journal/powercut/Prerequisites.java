@@ -5,16 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Whether the power of a file system can be cut on this machine.
- */
+/** Checks whether this machine supports the power cut tests. */
 final class Prerequisites
 {
     private Prerequisites()
     {
     }
 
-    /** Tries it once, and answers what is missing, or null. */
+    /** Tries one cut, and returns the missing prerequisite, or null. */
     static String missing(final FileSystem fileSystem, final Path directory) throws IOException
     {
         final Path self = Path.of("/proc/self");

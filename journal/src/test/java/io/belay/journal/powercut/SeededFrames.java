@@ -12,9 +12,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Frames of three markets, every byte of which follows from a seed, the generation that wrote them and their sequence.
- * So each can be made again and compared; and what an earlier generation wrote under the same sequence, and nobody was
- * promised, is told from what a later one did.
+ * Frames of three markets, derived entirely from a seed, the writer's generation and the sequence. A reader can thus regenerate
+ * and compare each frame, and can tell an unacknowledged frame of an earlier generation from a later frame with the same
+ * sequence.
  */
 final class SeededFrames
 {
@@ -48,7 +48,7 @@ final class SeededFrames
         return buffer;
     }
 
-    /** Encodes a frame into the buffer and answers its length. */
+    /** Encodes a frame into the buffer, and returns its length. */
     int encode(final long sequence, final int generation)
     {
         state = seed ^ (sequence * 0xD1342543DE82EF95L) ^ ((long)generation << 48);
@@ -122,7 +122,7 @@ final class SeededFrames
         return mixed ^ (mixed >>> 31);
     }
 
-    /** Whether each market ends where it does after so many entries. */
+    /** Returns whether each market has the last position and txid that are expected at this sequence. */
     boolean areAtEnd(final Markets markets, final long sequence)
     {
         for (long at = Math.max(1, sequence - (MARKETS - 1) * RUN); at <= sequence; at++)

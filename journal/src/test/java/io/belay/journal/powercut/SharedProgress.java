@@ -53,7 +53,7 @@ final class SharedProgress implements AutoCloseable
         }
     }
 
-    /** A fresh one, in memory where the system offers that. */
+    /** Creates a new file, in /dev/shm if possible. */
     static SharedProgress create(final Path fallback) throws IOException
     {
         final Path memory = Path.of("/dev/shm");
@@ -70,7 +70,7 @@ final class SharedProgress implements AutoCloseable
         return path;
     }
 
-    /** The process may append: its first sequence will be this one. */
+    /** Records that the journal is open, and the first sequence that the process will append. */
     void opened(final long firstSequence)
     {
         buffer.putLong(FIRST, firstSequence);
@@ -115,7 +115,7 @@ final class SharedProgress implements AutoCloseable
         return buffer.getLongVolatile(ROLLS);
     }
 
-    /** About how far the file is written. */
+    /** Records the approximate write offset in the current cycle file. */
     void cycleOffset(final long offset)
     {
         buffer.putLongOrdered(CYCLE_OFFSET, offset);
@@ -126,7 +126,7 @@ final class SharedProgress implements AutoCloseable
         return buffer.getLongVolatile(CYCLE_OFFSET);
     }
 
-    /** From the next roll, or the start of an opening, the process goes on for so many steps and then waits. */
+    /** Makes the process pause this many steps after the next roll, or after it begins to open the journal. */
     void holdStep(final int step)
     {
         buffer.putLongVolatile(HOLD_STEP, step);
@@ -142,15 +142,14 @@ final class SharedProgress implements AutoCloseable
         return 1 == buffer.getLongVolatile(HELD);
     }
 
-    /** Waits at the step that was asked for. */
+    /** Reports that the requested step has been reached, and pauses until the process is killed. */
     void hold()
     {
         buffer.putLongVolatile(HELD, 1);
-        awaitEnd();
+        parkForever();
     }
 
-    /** Waits for the end of this process. */
-    static void awaitEnd()
+    static void parkForever()
     {
         while (true)
         {
@@ -165,19 +164,19 @@ final class SharedProgress implements AutoCloseable
         Files.deleteIfExists(path);
     }
 
-    /** What a witness said at one moment. */
-    record Saying(long firstSequence, long acked, long rollSequence, long rolls, int phase)
+    /** The progress at one moment. */
+    record Snapshot(long firstSequence, long acked, long rollSequence, long rolls, int phase)
     {
-        /** Of a journal that was never open. */
-        static final Saying NOTHING = new Saying(1, 0, 0, 0, OPENING);
+        /** The progress of a journal that has never been open. */
+        static final Snapshot NOTHING = new Snapshot(1, 0, 0, 0, OPENING);
 
-        static Saying of(final byte[] bytes)
+        static Snapshot of(final byte[] bytes)
         {
-            final ByteBuffer said = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
+            final ByteBuffer fields = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
 
-            return new Saying(
-                said.getLong(FIRST), said.getLong(ACKED), said.getLong(ROLL_SEQUENCE), said.getLong(ROLLS),
-                (int)said.getLong(PHASE));
+            return new Snapshot(
+                fields.getLong(FIRST), fields.getLong(ACKED), fields.getLong(ROLL_SEQUENCE), fields.getLong(ROLLS),
+                (int)fields.getLong(PHASE));
         }
 
         boolean isInRoll()

@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a journal lives on, and what loses its power: one volume, or one inside another.
+ * The storage that holds a journal and loses power: one volume, or one volume inside another.
  * <p>
- * A volume inside another is a disk with a volatile cache: what its file system has sent to the device, but did not
- * have flushed, is in the memory of the outer one and goes with that.
+ * Nested volumes imitate a disk with a volatile cache. Writes that the inner file system has not flushed are in the page cache of
+ * the outer one, and are lost with it.
  */
 final class Storage implements AutoCloseable
 {
@@ -61,7 +61,7 @@ final class Storage implements AutoCloseable
         return inner.root().resolve("journal");
     }
 
-    /** The file systems to stop, by a file in each, the lowest first: the other can then no longer change anything. */
+    /** Returns one file in each file system to shut down. The outer one is first, so that the inner one cannot write any more. */
     List<Path> power()
     {
         return null == outer ? List.of(inner.power()) : List.of(outer.power(), inner.power());
@@ -73,7 +73,7 @@ final class Storage implements AutoCloseable
         return null == outer ? null : inner.image();
     }
 
-    /** Power is back: what was stopped is mounted again, as it is on the disk. */
+    /** Restores power by mounting the volumes again. */
     void restart() throws IOException
     {
         inner.unmount();

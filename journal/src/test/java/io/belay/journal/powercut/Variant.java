@@ -14,7 +14,7 @@ enum Variant
     VOLATILE_REORDERED("volatile device cache, pages written out of order", true, true, false),
     IN_RECOVERY("again during recovery", false, false, true),
     VOLATILE_IN_RECOVERY("again during recovery, volatile device cache, pages written out of order", true, true, true),
-    IN_CREATION("while the journal is made, up to three times", false, true, true);
+    IN_CREATION("while the journal is created, up to three times", false, true, true);
 
     private final String label;
     private final boolean hasVolatileCache;
@@ -30,16 +30,16 @@ enum Variant
         this.isInRecovery = isInRecovery;
     }
 
-    /** When a writer is cut. */
+    /** The moment at which a writer loses power. */
     enum Moment
     {
         /** After a random time. */
         ANY_TIME,
-        /** Within a sync. */
+        /** During an fsync. */
         IN_SYNC,
-        /** Soon after a roll, while the writer runs on. */
+        /** Soon after a roll, while the writer is running. */
         AT_ROLL,
-        /** While the writer waits at a step of a roll: before one of its forces, or right after the acknowledgement. */
+        /** While the writer is paused at a step of a roll: before one of its fsyncs, or right after the acknowledgement. */
         HELD_AT_ROLL
     }
 
@@ -51,7 +51,7 @@ enum Variant
             case AT_ROLL -> 0 == random.nextInt(3) ? Moment.AT_ROLL : Moment.HELD_AT_ROLL;
             case VOLATILE, IN_RECOVERY -> Moment.values()[random.nextInt(Moment.values().length)];
             case IN_CREATION -> throw new IllegalStateException("no writer runs");
-            // What is written out of order stays so only while nothing is forced.
+            // Out-of-order writes leave gaps only until the next fsync.
             case REORDERED, VOLATILE_REORDERED, VOLATILE_IN_RECOVERY ->
                 0 == random.nextInt(4) ? Moment.ANY_TIME : Moment.HELD_AT_ROLL;
         };

@@ -1,27 +1,27 @@
 package io.belay.journal.powercut;
 
 /**
- * What was found after a cut.
+ * The findings of a recovery after a power cut.
  *
- * @param outcome   in a word.
- * @param walked    last sequence that a reader from outside finds before anything is repaired.
- * @param recovered last sequence after recovery, 0 when there was none.
- * @param openMs    how long opening took.
- * @param junkBytes how many bytes lay behind the last valid entry, written by the kernel in an order of its own.
- * @param detail    what was wrong, or how the walk ended.
+ * @param outcome the overall result.
+ * @param scanned the last sequence that an external reader finds before recovery.
+ * @param recovered the last sequence after recovery, or 0 if recovery failed.
+ * @param openMs the time taken to open the journal.
+ * @param junkBytes the number of bytes after the last valid entry, left by out-of-order write-back.
+ * @param detail the problem found, or how the scan ended.
  */
-record Verdict(Outcome outcome, long walked, long recovered, long openMs, long junkBytes, String detail)
+record Verdict(Outcome outcome, long scanned, long recovered, long openMs, long junkBytes, String detail)
 {
     private static final String MARK = "VERDICT";
     private static final int FIELDS = 7;
 
     enum Outcome
     {
-        /** All that was acknowledged is there, and the journal goes on. */
+        /** Every acknowledged entry has survived, and the journal accepts appends. */
         RIGHT,
         /** The journal opened with less than was acknowledged. */
         LOST,
-        /** The journal said that something is lost, and did not open. */
+        /** The journal reported corruption, and did not open. */
         REFUSED,
         /** Anything else. */
         WRONG
@@ -34,11 +34,11 @@ record Verdict(Outcome outcome, long walked, long recovered, long openMs, long j
 
     String line()
     {
-        return String.join("\t", MARK, outcome.name(), String.valueOf(walked), String.valueOf(recovered),
+        return String.join("\t", MARK, outcome.name(), String.valueOf(scanned), String.valueOf(recovered),
             String.valueOf(openMs), String.valueOf(junkBytes), detail.replaceAll("\\s", " "));
     }
 
-    /** The verdict in a line of a process, or null. */
+    /** Parses a line of a process's output. Returns null if it is not a verdict. */
     static Verdict parse(final String line)
     {
         final String[] fields = line.split("\t", FIELDS);
@@ -48,9 +48,9 @@ record Verdict(Outcome outcome, long walked, long recovered, long openMs, long j
             Long.parseLong(fields[5]), fields[6]);
     }
 
-    /** How many acknowledged entries are not to be had. */
+    /** Returns the number of acknowledged entries that cannot be read. */
     long lost(final long acked)
     {
-        return Outcome.RIGHT == outcome ? 0 : Math.max(0, acked - Math.max(walked, recovered));
+        return Outcome.RIGHT == outcome ? 0 : Math.max(0, acked - Math.max(scanned, recovered));
     }
 }

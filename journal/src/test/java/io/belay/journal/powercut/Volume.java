@@ -10,9 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/**
- * An image file that is formatted and mounted by way of a loop device.
- */
+/** An image file that is formatted and mounted through a loop device. */
 final class Volume implements AutoCloseable
 {
     private static final String POWER = "power";
@@ -28,7 +26,7 @@ final class Volume implements AutoCloseable
         this.mountPoint = mountPoint;
     }
 
-    /** Makes one; its blocks are taken only when they are written. */
+    /** Creates, formats and mounts a sparse image. */
     static Volume create(
         final FileSystem fileSystem, final Path image, final long bytes, final Path mountPoint) throws IOException
     {
@@ -52,9 +50,8 @@ final class Volume implements AutoCloseable
     }
 
     /**
-     * Returns when the loop device is gone, which goes with the last user of the mount. A process that copied the
-     * mounts of this machine into a namespace of its own is one too; as long as it is there, mounting the image again
-     * would only show the file system that was stopped.
+     * Unmounts the volume, and waits until the loop device is detached. A process that has copied the mount into its own
+     * namespace can delay that. Until then, mounting the image again would return the file system that was shut down.
      */
     void unmount() throws IOException
     {
@@ -101,7 +98,7 @@ final class Volume implements AutoCloseable
         }
         catch (final FileSystemException ignore)
         {
-            // It has none, or not any more.
+            // The device has no backing file.
             return false;
         }
     }
@@ -121,7 +118,7 @@ final class Volume implements AutoCloseable
         return mountPoint.resolve(POWER);
     }
 
-    /** Leaves no mount, whatever state it is in. */
+    /** Removes the mount, even if it is busy, and deletes the image. */
     @Override
     public void close() throws IOException
     {
@@ -133,7 +130,7 @@ final class Volume implements AutoCloseable
         {
             if (isMounted)
             {
-                // Something still has a file open: the name goes now, the rest with the last user.
+                // A file is still open, so unmount lazily.
                 Command.run("umount", "-l", mountPoint.toString());
                 isMounted = false;
             }

@@ -11,21 +11,21 @@ import java.util.stream.Stream;
 import io.belay.journal.powercut.PowerSwitch.WriteBack;
 
 /**
- * Chooses what the kernel writes before a cut of its own accord, as it may at any time and in any order: so that later
- * pages are on the disk before earlier ones.
+ * Chooses the pages to write back before a cut. The kernel may do that at any time and in any order, so later pages can reach the
+ * disk before earlier ones.
  */
 final class WriteBackPlan
 {
     private static final int PAGE = 4096;
     private static final int PIECE = 1 << 20;
-    /** Up to here lie a file's header page and the queue's indexes, before its first entry. */
+    /** The length of the header page and the queue's indexes, which precede a file's first entry. */
     private static final int HEAD_BYTES = 140 << 10;
     private static final int HEAD_PAGES = 2;
     private static final int TAIL_BYTES = 96 << 10;
     private static final int TAIL_PAGES = 12;
-    /** A file is full when not even an index fits behind its last entry. */
+    /** A file is full when no index fits after its last entry. */
     private static final int FULL_BYTES = 68 << 10;
-    /** The one that is written, and the one that a roll has just ended. */
+    /** The current cycle file and the previous one. */
     private static final int FILES = 2;
 
     private final Storage storage;
@@ -41,7 +41,7 @@ final class WriteBackPlan
         this.random = random;
     }
 
-    /** Ranges to write, in this order; none where the kernel is to leave all in memory. */
+    /** Returns the ranges to write back, in order. The list is empty unless the variant reorders pages. */
     List<WriteBack> plan(final long cycleOffset) throws IOException
     {
         final List<WriteBack> all = new ArrayList<>();
@@ -81,7 +81,7 @@ final class WriteBackPlan
         return new WriteBack(file, offset & -PAGE, PAGE);
     }
 
-    /** What the device's cache happens to have written. */
+    /** Adds a random half of the image, as the part that the device's cache has persisted. */
     private void addHalf(final List<WriteBack> all, final Path image) throws IOException
     {
         final long pieces = Files.size(image) / PIECE;

@@ -1,25 +1,25 @@
 /**
- * Real power cuts under a running journal. A file system in an image is mounted over a loop device; its shutdown ioctl, without a
- * flush of the log, stops it at once, pages of mapped files included.
+ * Power cuts under a running journal. A file system image is mounted through a loop device. The shutdown ioctl, without a log
+ * flush, stops the file system immediately and discards dirty pages, including those of mapped files.
  * <p>
- * <b>What counts.</b> A writer appends batches, syncs, and only then puts the acknowledged sequence into memory that lies
- * on another file system. The process that cuts reads it right before the ioctl: what is acknowledged later may rest on a
- * sync that lied. Each byte of a frame follows from a seed, its sequence and the process that wrote it, so that a frame of
- * an earlier process under a sequence that was given anew is seen too.
+ * <b>Acknowledgements.</b> A writer appends entries, fsyncs them, and then stores the acknowledged sequence in shared memory on
+ * another file system. The process that cuts the power reads it just before the ioctl, because a later fsync may falsely report
+ * success. Each frame is derived from a seed, its sequence and the process that wrote it, so a stale frame under a reused
+ * sequence is detected too.
  * <p>
- * <b>After a cut</b> a new process runs {@code verify} on what is there, reads all as a reader from outside, opens the
- * journal, compares every entry, appends across a roll, and does all of it again. Each journal is cut three times.
+ * <b>After a cut</b>, a new process runs {@code verify}, reads the files as an external reader, opens the journal, compares every
+ * entry, appends across a roll, and repeats the checks. Each journal is cut up to three times.
  * <p>
- * <b>Variants</b> ({@code Variant}): at any time or in a sync; at one of five places of a roll; after
- * {@code sync_file_range} has written later pages before earlier ones; with the image on a second file system that is
- * stopped too, as a device cache that loses its content; again while the journal recovers; while it is made.
+ * <b>Variants</b> ({@code Variant}): at a random time or during an fsync; at one of five steps of a roll; after
+ * {@code sync_file_range} has written later pages before earlier ones; with the image on a second file system that is also shut
+ * down, to imitate a volatile device cache; during recovery; and during creation.
  * <p>
- * <b>The control</b> leaves one step of the recipe out and must see loss. A lost start of a file is always noticed, since
- * later entries say what was durable when they were written. What no journal can notice alone is a disk that lost exactly
- * what it promised last: the end of a rolled file, or the name of a new one (on ext4; xfs has not lost a name here). The
- * other replica has it.
+ * <b>The control group</b> omits one kind of fsync, and must lose data. The journal always detects the loss of the start of a
+ * file, because later entries record what had been fsynced when they were written. It cannot detect the loss of only the most
+ * recent data: the end of a rolled file, or the directory entry of a new one (seen on ext4, but not on xfs). The other replica
+ * has that data.
  * <p>
- * Unflushed blocks are lost in whole pages here. Torn sectors, and pages that are cut at every byte, are tried on an image by
- * {@code PowerCutTest} and {@code DirectPowerCutTest}.
+ * These cuts lose whole pages. {@code PowerCutTest} and {@code DirectPowerCutTest} use simulated images to test torn sectors, and
+ * pages that are truncated at every byte.
  */
 package io.belay.journal.powercut;

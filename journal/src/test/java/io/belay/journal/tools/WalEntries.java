@@ -19,9 +19,7 @@ import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/**
- * Makes the entries that a node would append for one market, in the order of its history.
- */
+/** Encodes the entries that a node would append for one market, in order. */
 public final class WalEntries
 {
     /** 2026-11-21T09:30:00.000Z. */
@@ -125,7 +123,7 @@ public final class WalEntries
         return seal(epochStart.encodedLength());
     }
 
-    /** Of the epochs that begin from here on. */
+    /** Sets the clock ceiling of the epochs that start after this call. */
     public WalEntries ceiling(final long ms)
     {
         ceilingMs = ms;
@@ -207,7 +205,7 @@ public final class WalEntries
         return seal(EpochEstablishedEncoder.BLOCK_LENGTH);
     }
 
-    /** Ends the life of the last entries, so many of them frames, and goes back to the epoch before. */
+    /** Supersedes the last {@code entries} entries, of which {@code frames} are frames, and returns to an earlier epoch. */
     public WalEntries supersede(final int entries, final int frames, final long liveEpoch)
     {
         superseded.wrapAndApplyHeader(buffer, 0, header)

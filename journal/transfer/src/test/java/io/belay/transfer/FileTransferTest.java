@@ -41,7 +41,7 @@ class FileTransferTest
     private Pull pull = new Pull(1_000);
     private Peer peer = this::sendWindow;
     /** The network's effect on the chunks of one window. */
-    private UnaryOperator<List<Piece>> way = (pieces) -> pieces;
+    private UnaryOperator<List<Piece>> network = (pieces) -> pieces;
     private long nowNs;
 
     FileTransferTest()
@@ -138,7 +138,7 @@ class FileTransferTest
                 Arrays.copyOfRange(bytes, offset, Math.min(bytes.length, offset + CHUNK)))));
         }
 
-        wire.addAll(way.apply(pieces));
+        wire.addAll(network.apply(pieces));
     }
 
     private void receiveHalf()
@@ -168,7 +168,7 @@ class FileTransferTest
     @Test
     void shouldCompleteDespiteMessageLoss() throws IOException
     {
-        way = (pieces) -> pieces.stream().filter((piece) -> random.nextInt(5) > 0).toList();
+        network = (pieces) -> pieces.stream().filter((piece) -> random.nextInt(5) > 0).toList();
         pull.from("alpha");
 
         assertWhole();
@@ -177,7 +177,7 @@ class FileTransferTest
     @Test
     void shouldCompleteDespiteReordering() throws IOException
     {
-        way = (pieces) ->
+        network = (pieces) ->
         {
             Collections.shuffle(pieces, random);
 
@@ -206,11 +206,11 @@ class FileTransferTest
     void shouldResumeFromAnotherSenderWhenFirstOneStops() throws IOException
     {
         receiveHalf();
-        way = (pieces) -> List.of();
+        network = (pieces) -> List.of();
         receiveRest();
 
         assertEquals("no data received from alpha for 5 s; the partial file is kept", pull.failureReason());
-        way = (pieces) -> pieces;
+        network = (pieces) -> pieces;
         askedOffsets.clear();
         pull.from("beta");
         assertWhole();
@@ -220,10 +220,10 @@ class FileTransferTest
     @Test
     void shouldRestartAfterCorruptChunk() throws IOException
     {
-        way = (pieces) ->
+        network = (pieces) ->
         {
             pieces.get(3).damage();
-            way = (others) -> others;
+            network = (others) -> others;
 
             return pieces;
         };
@@ -236,7 +236,7 @@ class FileTransferTest
     @Test
     void shouldNeitherExposeNorKeepFileThatNeverMatchesDigest()
     {
-        way = (pieces) ->
+        network = (pieces) ->
         {
             pieces.forEach(Piece::damage);
 

@@ -11,15 +11,15 @@ import java.util.HexFormat;
 
 import org.agrona.DirectBuffer;
 
-/** An ordinary file that is named by its SHA-256, and has another name until it is whole. */
+/** A downloaded file whose name is its SHA-256. It has the suffix ".part" until it is complete. */
 final class PulledFile implements IncomingFile
 {
     private final Path target;
     private final Path part;
     private final long totalLength;
     private final MessageDigest digest = sha256();
-    private long countedLength;
-    private boolean isDamaged;
+    private long hashedLength;
+    private boolean isCorrupt;
 
     PulledFile(final Path directory, final String name, final long totalLength)
     {
@@ -75,11 +75,11 @@ final class PulledFile implements IncomingFile
     {
         try
         {
-            final int count = (int)Math.min(lengthMax, length() - countedLength);
-            digest.update(Files.readAllBytes(part), (int)countedLength, count);
-            countedLength += count;
+            final int count = (int)Math.min(lengthMax, length() - hashedLength);
+            digest.update(Files.readAllBytes(part), (int)hashedLength, count);
+            hashedLength += count;
 
-            return length() - countedLength;
+            return length() - hashedLength;
         }
         catch (final IOException ex)
         {
@@ -96,14 +96,14 @@ final class PulledFile implements IncomingFile
         rehash(length);
     }
 
-    /** Gives it its name, if it is what that says. */
+    /** Verifies the SHA-256, and renames the file to its final name. */
     void publish()
     {
         try
         {
             final String found = HexFormat.of().formatHex(digest.digest());
-            isDamaged = !target.endsWith(found);
-            if (isDamaged)
+            isCorrupt = !target.endsWith(found);
+            if (isCorrupt)
             {
                 throw new IOException("the SHA-256 is " + found);
             }
@@ -125,7 +125,7 @@ final class PulledFile implements IncomingFile
     @Override
     public void close()
     {
-        if (isDamaged)
+        if (isCorrupt)
         {
             drop();
         }

@@ -39,9 +39,9 @@ class DatagramDecryptorTest
     private final DatagramDecryptor datagramDecryptor =
         new DatagramDecryptor(() -> ofReceiver, () -> 1_800_000_000_000L, () -> nowNs, refusals::add);
     private final DatagramDecryptor.Socket socket = datagramDecryptor.newSocket();
-    private final DatagramEncryptor datagramEncryptor = newSealer();
+    private final DatagramEncryptor datagramEncryptor = newEncryptor();
 
-    private DatagramEncryptor newSealer()
+    private DatagramEncryptor newEncryptor()
     {
         return new DatagramEncryptor(() -> ofSenders, () -> sendersMs);
     }
@@ -79,9 +79,9 @@ class DatagramDecryptorTest
         for (final int sign : new int[]{1, -1})
         {
             sendersMs = 1_800_000_000_000L + sign * 301_000L;
-            assertEquals(Refusal.STALE, open(socket, next(newSealer())));
+            assertEquals(Refusal.STALE, open(socket, next(newEncryptor())));
             sendersMs -= sign * 1_000L;
-            assertNull(open(socket, next(newSealer())));
+            assertNull(open(socket, next(newEncryptor())));
         }
     }
 
@@ -89,14 +89,14 @@ class DatagramDecryptorTest
     void shouldRateLimitUnauthenticatedSendersWithoutTrackingThemOrBlockingKnownSender()
     {
         assertNull(open(socket, next(datagramEncryptor)));
-        final DatagramEncryptor newcomer = newSealer();
+        final DatagramEncryptor newcomer = newEncryptor();
         for (int life = 1; life < DatagramDecryptor.FAILED_ATTEMPTS_MAX; life++)
         {
             assertEquals(Refusal.FOREIGN, open(socket, ofLife(next(datagramEncryptor), life)));
         }
 
         assertEquals(1, datagramDecryptor.senderCount());
-        assertNull(open(socket, next(newSealer())), "one try is left");
+        assertNull(open(socket, next(newEncryptor())), "one try is left");
         assertEquals(Refusal.FOREIGN, open(socket, ofLife(next(datagramEncryptor), 0)));
 
         assertEquals(Refusal.FOREIGN, open(socket, next(newcomer)), "it is not tried");
@@ -122,7 +122,7 @@ class DatagramDecryptorTest
         source = forger;
         assertNull(open(socket, next(datagramEncryptor)), "a known sender is accepted from any source");
         nowNs += DatagramDecryptor.ATTEMPT_PERIOD_NS;
-        assertNull(open(socket, next(newSealer())));
+        assertNull(open(socket, next(newEncryptor())));
     }
 
     @Test
@@ -131,7 +131,7 @@ class DatagramDecryptorTest
         ofSenders = new Keyring(List.of(NEW), true, false);
         for (int i = 0; i < 2 * DatagramDecryptor.FAILED_ATTEMPTS_MAX; i++)
         {
-            assertEquals(Refusal.FOREIGN, open(socket, next(newSealer())));
+            assertEquals(Refusal.FOREIGN, open(socket, next(newEncryptor())));
         }
 
         ofSenders = ofReceiver;
@@ -206,19 +206,19 @@ class DatagramDecryptorTest
     @Test
     void shouldEvictLeastRecentlyActiveSender()
     {
-        final DatagramEncryptor silent = newSealer();
+        final DatagramEncryptor silent = newEncryptor();
         assertNull(open(socket, next(datagramEncryptor)));
         assertNull(open(socket, next(silent)));
         for (int i = 0; i < 2 * KnownSenders.SESSIONS_MAX; i++)
         {
-            assertNull(open(socket, next(0 == i % 1_000 ? datagramEncryptor : newSealer())));
+            assertNull(open(socket, next(0 == i % 1_000 ? datagramEncryptor : newEncryptor())));
         }
 
         final byte[] last = next(datagramEncryptor);
         assertNull(open(socket, last));
         for (int i = 0; i < 100; i++)
         {
-            assertNull(open(socket, next(newSealer())));
+            assertNull(open(socket, next(newEncryptor())));
         }
 
         assertEquals(KnownSenders.SESSIONS_MAX, datagramDecryptor.senderCount());
@@ -232,7 +232,7 @@ class DatagramDecryptorTest
     void shouldNeverProduceIdenticalCiphertexts()
     {
         final Set<String> texts = new HashSet<>();
-        for (final DatagramEncryptor each : List.of(datagramEncryptor, datagramEncryptor, newSealer()))
+        for (final DatagramEncryptor each : List.of(datagramEncryptor, datagramEncryptor, newEncryptor()))
         {
             assertTrue(texts.add(HexFormat.of().formatHex(next(each), Datagram.HEADER_LENGTH, Datagram.HEADER_LENGTH + 16)));
         }

@@ -33,16 +33,16 @@ class KeyLimitsTest
 
     private final List<Refusal> refusals = new ArrayList<>();
     private long sendersMs = NOW_MS;
-    private final DatagramEncryptor datagramEncryptor = newSealer();
-    private final DatagramDecryptor datagramDecryptor = newOpener();
+    private final DatagramEncryptor datagramEncryptor = newEncryptor();
+    private final DatagramDecryptor datagramDecryptor = newDecryptor();
     private final DatagramDecryptor.Socket socket = datagramDecryptor.newSocket();
 
-    private DatagramEncryptor newSealer()
+    private DatagramEncryptor newEncryptor()
     {
         return new DatagramEncryptor(() -> KEYRING, () -> sendersMs, DATAGRAMS_PER_KEY * (FRAME_BYTES + Datagram.OVERHEAD));
     }
 
-    private DatagramDecryptor newOpener()
+    private DatagramDecryptor newDecryptor()
     {
         return new DatagramDecryptor(() -> KEYRING, () -> NOW_MS, () -> 0, refusals::add, FAILURES_MAX);
     }
@@ -115,7 +115,7 @@ class KeyLimitsTest
     {
         for (final Secret victim : List.of(NODE, TRADER))
         {
-            final DatagramEncryptor victims = newSealer();
+            final DatagramEncryptor victims = newEncryptor();
             final byte[] first = next(victims, victim);
             assertNull(open(socket, first));
 
@@ -163,7 +163,7 @@ class KeyLimitsTest
     {
         for (int i = 0; i < 4 * DATAGRAMS_PER_KEY; i++)
         {
-            assertNull(open(newOpener().newSocket(), next(datagramEncryptor, 0 == i % 2 ? NODE : RISK)));
+            assertNull(open(newDecryptor().newSocket(), next(datagramEncryptor, 0 == i % 2 ? NODE : RISK)));
         }
     }
 
@@ -173,10 +173,10 @@ class KeyLimitsTest
         assertNull(open(socket, next(datagramEncryptor, NODE)));
         for (int i = 0; i < DatagramDecryptor.FAILED_ATTEMPTS_MAX; i++)
         {
-            assertEquals(Refusal.FOREIGN, open(socket, altered(next(newSealer(), NODE))));
+            assertEquals(Refusal.FOREIGN, open(socket, altered(next(newEncryptor(), NODE))));
         }
 
-        assertEquals(Refusal.FOREIGN, open(socket, next(newSealer(), NODE)), "unknown senders must wait");
+        assertEquals(Refusal.FOREIGN, open(socket, next(newEncryptor(), NODE)), "unknown senders must wait");
         sendersMs += TimeUnit.HOURS.toMillis(1);
         next(4 * DATAGRAMS_PER_KEY).forEach((datagram) -> assertNull(open(socket, datagram)));
     }

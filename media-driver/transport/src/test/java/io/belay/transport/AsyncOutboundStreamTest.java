@@ -65,9 +65,9 @@ class AsyncOutboundStreamTest
         runDriverUntil(() -> out.claim(8));
         out.buffer().putLong(out.offset(), 42);
         out.commit();
-        final List<Long> heard = new ArrayList<>();
-        runDriverUntil(() -> 1 == in.poll((buffer, offset, length, sourceId) -> heard.add(buffer.getLong(offset)), 1));
-        assertEquals(List.of(42L), heard);
+        final List<Long> received = new ArrayList<>();
+        runDriverUntil(() -> 1 == in.poll((buffer, offset, length, sourceId) -> received.add(buffer.getLong(offset)), 1));
+        assertEquals(List.of(42L), received);
         assertEquals(List.of(), refusals);
     }
 
@@ -107,14 +107,14 @@ class AsyncOutboundStreamTest
     {
         driver.close();
         assertThrows(DriverTimeoutException.class, () ->
-            Await.until("a look at the driver", () -> null == streams.outbound(Channels.ipc(), 1)));
+            Await.until("the driver's liveness is checked", () -> null == streams.outbound(Channels.ipc(), 1)));
         assertFalse(streams.isDriverAlive());
         assertEquals(1, refusals.size(), refusals::toString);
     }
 
     private void runDriverUntil(final BooleanSupplier condition)
     {
-        Await.until("what the driver does", () ->
+        Await.until("the driver has responded", () ->
         {
             driver.sharedAgentInvoker().invoke();
             streams.aeron().conductorAgentInvoker().invoke();

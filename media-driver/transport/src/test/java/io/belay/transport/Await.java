@@ -5,13 +5,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/**
- * Waits until something is so, by looking again and again: what is awaited is what another thread or process does.
- */
+/** Polls a condition that another thread or process is expected to make true. */
 public final class Await
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
-    /** Looking takes the processor from those who are awaited: so the pause grows to a tenth of the time that has passed. */
+    /** Polling takes CPU time from the awaited work, so the pause is a tenth of the elapsed time, within these limits. */
     private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -19,12 +17,12 @@ public final class Await
     {
     }
 
-    public static void until(final String what, final BooleanSupplier condition)
+    public static void until(final String description, final BooleanSupplier condition)
     {
-        until(what, condition, () -> "nothing more to say");
+        until(description, condition, () -> "not available");
     }
 
-    public static void until(final String what, final BooleanSupplier condition, final Supplier<Object> whatIsThere)
+    public static void until(final String description, final BooleanSupplier condition, final Supplier<Object> currentState)
     {
         final long startNs = System.nanoTime();
         while (!condition.getAsBoolean())
@@ -32,8 +30,9 @@ public final class Await
             final long waitedNs = System.nanoTime() - startNs;
             if (waitedNs > TIMEOUT_NS)
             {
-                throw new AssertionError("not within " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s: " + what +
-                    "; there is " + whatIsThere.get());
+                throw new AssertionError("timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting until: " +
+                    description +
+                    "; current state: " + currentState.get());
             }
 
             LockSupport.parkNanos(Math.max(PAUSE_NS_MIN, Math.min(waitedNs / 10, PAUSE_NS_MAX)));

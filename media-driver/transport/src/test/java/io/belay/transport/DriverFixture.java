@@ -18,7 +18,7 @@ final class DriverFixture implements AutoCloseable
 {
     static final long AWAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Longer than a busy machine leaves the driver's thread alone. */
+    /** Longer than a busy machine may leave the driver's thread unscheduled. */
     private static final long DRIVER_TIMEOUT_MS = 5_000;
 
     final List<Throwable> errors = new CopyOnWriteArrayList<>();
@@ -26,16 +26,16 @@ final class DriverFixture implements AutoCloseable
     final MediaDriver driver;
     final AeronStreams streams;
 
-    DriverFixture(final Path folder)
+    DriverFixture(final Path directory)
     {
-        this(folder, new MediaDriver.Context());
+        this(directory, new MediaDriver.Context());
     }
 
-    DriverFixture(final Path folder, final MediaDriver.Context context)
+    DriverFixture(final Path directory, final MediaDriver.Context context)
     {
         driver = MediaDriver.launch(context
             .performStorageChecks(false) // In a plain chroot Java finds no file store.
-            .aeronDirectoryName(folder.resolve("driver").toString())
+            .aeronDirectoryName(directory.resolve("driver").toString())
             .threadingMode(ThreadingMode.SHARED)
             .sharedIdleStrategy(new YieldingIdleStrategy())
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50))

@@ -145,7 +145,7 @@ class DriverHeartbeatClockTest
 
             lock.close();
             Await.until("the loss", () -> !streams.isDriverAlive());
-            assertFalse(new DriverHeartbeatClock(context()).isDriverAlive(), "nobody may take it for the next one");
+            assertFalse(new DriverHeartbeatClock(context()).isDriverAlive(), "a new client must not consider the driver alive");
         }
     }
 

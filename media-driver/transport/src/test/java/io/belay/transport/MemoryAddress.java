@@ -4,16 +4,16 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 
 /**
- * What of a channel decides who hears whom in memory: media, endpoint and stream, as the media driver matches them.
+ * The parts of a channel that connect in-memory senders to readers, matched as the media driver matches them.
  *
- * @param place     media and endpoint; a channel that is no Aeron URI is its own place.
- * @param streamId  within the place.
- * @param sessionId of the one source meant, or null for any.
- * @param isSpy     whether a reader is a spy.
+ * @param destination the media and endpoint, or the whole channel if it is not an Aeron URI.
+ * @param streamId the stream id.
+ * @param sessionId the session id of one source, or null for any source.
+ * @param isSpy whether a reader is a spy.
  * @param spiesSimulateConnection whether spies alone make a sender connected.
  */
 record MemoryAddress(
-    String place, int streamId, Integer sessionId, boolean isSpy, boolean spiesSimulateConnection)
+    String destination, int streamId, Integer sessionId, boolean isSpy, boolean spiesSimulateConnection)
 {
     static MemoryAddress of(final String channel, final int streamId)
     {
@@ -36,7 +36,7 @@ record MemoryAddress(
 
     boolean reaches(final MemoryAddress reader, final int sourceId)
     {
-        return place.equals(reader.place) &&
+        return destination.equals(reader.destination) &&
             streamId == reader.streamId &&
             (null == reader.sessionId || reader.sessionId == sourceId);
     }

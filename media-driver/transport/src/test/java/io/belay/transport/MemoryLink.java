@@ -1,8 +1,6 @@
 package io.belay.transport;
 
-/**
- * How far one reader has come in one source.
- */
+/** The position of one reader in one source. */
 final class MemoryLink
 {
     final MemoryOutboundStream source;

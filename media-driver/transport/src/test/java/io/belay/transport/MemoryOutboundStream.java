@@ -7,7 +7,7 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The sending end of a stream in memory: one ring which all its readers share, each at its own place.
+ * The sending end of a stream in memory: one ring which all its readers share, each at its own position.
  * <pre>
  *   record, aligned to 8 bytes:
  *   0        4        8              8 + length
@@ -142,7 +142,7 @@ final class MemoryOutboundStream implements OutboundStream
         return sourceId;
     }
 
-    /** An orderly end: what was sent before can still be polled. */
+    /** Closes the stream gracefully: readers can still poll everything that was sent. */
     @Override
     public void close()
     {
@@ -182,7 +182,7 @@ final class MemoryOutboundStream implements OutboundStream
         return false;
     }
 
-    /** Ends the stream; each reader still gets at most so many of the messages it has not polled. */
+    /** Ends the stream. Each reader still receives at most {@code survivorCount} of its unpolled messages. */
     void end(final int survivorCount)
     {
         if (!isClosed)
@@ -197,7 +197,7 @@ final class MemoryOutboundStream implements OutboundStream
         }
     }
 
-    /** Ends the stream for one reader, who still gets at most so many of the messages it has not polled. */
+    /** Ends the stream for one reader, which still receives at most {@code survivorCount} of its unpolled messages. */
     void end(final MemoryLink link, final int survivorCount)
     {
         long position = link.head();
@@ -217,7 +217,7 @@ final class MemoryOutboundStream implements OutboundStream
         link.endAt(position);
     }
 
-    /** Hands over the reader's next message; true when it was taken. */
+    /** Delivers the reader's next message, and returns whether the handler has consumed it. */
     boolean deliver(final MemoryLink link, final MessageHandler handler)
     {
         if (isPadding(link.head()))

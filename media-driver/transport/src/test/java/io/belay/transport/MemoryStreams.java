@@ -6,22 +6,22 @@ import java.util.List;
 import org.agrona.BitUtil;
 
 /**
- * Streams within one thread, with the manners of Aeron: for tests and simulation.
+ * Single-threaded in-memory streams that behave like Aeron's, for tests and simulation.
  * <p>
- * Messages of a source arrive in order and without gaps. A sender whose slowest reader is a whole buffer behind is told
- * to try later, as is one without readers; spies alone count as readers only when the channel says {@code ssc=true}. A
- * reader hears a source from the moment at which both exist. A source that closes lets its readers drain; one that
- * {@link #die dies}, or is {@link #cut cut} off from a reader, takes with it a suffix of what it has sent.
+ * The messages of a source arrive in order and without gaps. A sender is back pressured if its slowest reader is a whole buffer
+ * behind, or if it has no reader. Spies alone count as readers only if the channel has {@code ssc=true}. A reader receives what
+ * is sent after both ends exist. Readers can drain a source that was closed. If a source {@link #die dies} or is {@link #cut cut}
+ * off from a reader, its last messages are lost.
  * <p>
- * Channels match as the media driver matches them: by media, endpoint, stream and, where a reader names one, session
- * id. A text that is no Aeron channel matches itself.
+ * Channels match as in the media driver: by media, endpoint, stream id and, if the reader specifies one, session id. A string
+ * that is not an Aeron channel matches only itself.
  */
 public final class MemoryStreams implements Streams
 {
-    /** Bytes that a source holds for its slowest reader, unless told otherwise. */
+    /** The default number of bytes that a source buffers for its slowest reader. */
     public static final int BUFFER_LENGTH_DEFAULT = 64 * 1024;
 
-    /** Longest claim in bytes, unless told otherwise. */
+    /** The default maximum length of a claim, in bytes. */
     public static final int CLAIM_LENGTH_MAX_DEFAULT = 1376;
 
     private final int bufferLength;
@@ -30,28 +30,25 @@ public final class MemoryStreams implements Streams
     private final List<MemoryInboundStream> readers = new ArrayList<>();
     private int nextSourceId = 1;
 
-    /** Streams with the default lengths. */
     public MemoryStreams()
     {
         this(BUFFER_LENGTH_DEFAULT, CLAIM_LENGTH_MAX_DEFAULT);
     }
 
     /**
-     * Streams with lengths of choice.
-     *
-     * @param bufferLength   of each source in bytes, a power of two; a message may be an eighth of it.
-     * @param claimLengthMax in bytes, at most an eighth of the buffer.
+     * @param bufferLength the buffer size of each source in bytes, a power of two. A message may fill an eighth of it.
+     * @param claimLengthMax the maximum length of a claim in bytes, at most an eighth of the buffer.
      */
     public MemoryStreams(final int bufferLength, final int claimLengthMax)
     {
         if (!BitUtil.isPowerOfTwo(bufferLength) || bufferLength < 64)
         {
-            throw new IllegalArgumentException("buffer length " + bufferLength + " is no power of two from 64 up");
+            throw new IllegalArgumentException("buffer length " + bufferLength + " must be a power of two and at least 64");
         }
         if (claimLengthMax < 1 || claimLengthMax > bufferLength / 8)
         {
             throw new IllegalArgumentException(
-                "longest claim " + claimLengthMax + " is not within 1 and " + bufferLength / 8);
+                "maximum claim length " + claimLengthMax + " must be between 1 and " + bufferLength / 8);
         }
 
         this.bufferLength = bufferLength;
@@ -91,11 +88,8 @@ public final class MemoryStreams implements Streams
     }
 
     /**
-     * The source's process dies: each reader still gets the first few messages that it has not polled, and then hears
-     * that the source is gone. The stream itself answers with {@link TransportException} from then on.
-     *
-     * @param source        opened here.
-     * @param survivorCount how many unpolled messages each reader still gets.
+     * Imitates the death of the source's process. Each reader receives at most {@code survivorCount} of its unpolled messages,
+     * and then sees the source become unavailable. Further sends throw {@link TransportException}.
      */
     public void die(final OutboundStream source, final int survivorCount)
     {
@@ -103,12 +97,8 @@ public final class MemoryStreams implements Streams
     }
 
     /**
-     * The network between one source and one reader fails; the source does not notice.
-     *
-     * @param reader        opened here.
-     * @param sourceId      of a source that the reader hears.
-     * @param survivorCount how many unpolled messages the reader still gets.
-     * @see #heal
+     * Partitions one reader from one source until {@link #heal} is called. The reader still receives at most
+     * {@code survivorCount} of its unpolled messages.
      */
     public void cut(final InboundStream reader, final int sourceId, final int survivorCount)
     {
@@ -117,10 +107,8 @@ public final class MemoryStreams implements Streams
     }
 
     /**
-     * The network between a reader and all its living sources works again: those that it was cut off from become
-     * available once more, under the same source id, from what they send next. What was sent in between is lost to it.
-     *
-     * @param reader opened here.
+     * Reconnects a reader to all live sources. They become available again under the same source ids. The reader never receives
+     * the messages that were sent during the partition.
      */
     public void heal(final InboundStream reader)
     {

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 class EarlyAckWaitTest
 {
     private long nowNs;
-    private long ownWords;
-    private long standbyWords = 40;
-    private int wordsToSay;
+    private long localAcks;
+    private long standbyAcks = 40;
+    private int acksToSend;
     private int cycles;
 
     private final EarlyAckWait journal =
-        new EarlyAckWait(new Journal(), () -> ownWords, () -> standbyWords, () -> nowNs += EarlyAckWait.WAIT_NS / 4, () -> nowNs);
+        new EarlyAckWait(new Journal(), () -> localAcks, () -> standbyAcks, () -> nowNs += EarlyAckWait.WAIT_NS / 4, () -> nowNs);
 
     private final class Journal implements Agent
     {
@@ -22,8 +22,8 @@ class EarlyAckWaitTest
         public int doWork()
         {
             cycles++;
-            ownWords += wordsToSay;
-            wordsToSay = 0;
+            localAcks += acksToSend;
+            acksToSend = 0;
 
             return 0;
         }
@@ -47,7 +47,7 @@ class EarlyAckWaitTest
     @Test
     void shouldFsyncEvenIfStandbySendsNoEarlyAck() throws Exception
     {
-        wordsToSay = 1;
+        acksToSend = 1;
 
         run(5);
         assertEquals(1, cycles);
@@ -60,7 +60,7 @@ class EarlyAckWaitTest
     {
         while (cycles < 1000)
         {
-            wordsToSay = 1;
+            acksToSend = 1;
             journal.doWork();
         }
 
@@ -70,13 +70,13 @@ class EarlyAckWaitTest
     @Test
     void shouldFsyncAsSoonAsStandbyHasSentEarlyAckForEachMarket() throws Exception
     {
-        wordsToSay = 2;
+        acksToSend = 2;
         run(1);
 
-        standbyWords++;
+        standbyAcks++;
         assertEquals(1, journal.doWork(), "its thread does not sleep");
         assertEquals(1, cycles);
-        standbyWords++;
+        standbyAcks++;
         run(1);
         assertEquals(2, cycles);
     }

@@ -52,7 +52,7 @@ class YieldAfterWorkTest
 
         assertEquals(3, yieldsAfterWork());
         assertEquals(0, yieldsAfterWork());
-        assertEquals(3, yieldsAfterWork(), "one wait in vain costs one, whatever came before");
+        assertEquals(3, yieldsAfterWork(), "after one futile wait, only one wait is skipped");
     }
 
     @Test

@@ -70,12 +70,12 @@ class PeersAssemblyTest
             .append(BenchJson.line(LoadPlan.closed(64, 256, 0, WINDOW_NS)) + "\nEND\n")
             .flush();
 
-        final List<String> said = process.inputReader().lines().toList();
+        final List<String> output = process.inputReader().lines().toList();
 
-        assertEquals(0, process.waitFor(), said::toString);
+        assertEquals(0, process.waitFor(), output::toString);
         assertEquals(List.of(true, true),
-            told(said, "MEASURED ", Measurement.class).map(Measurement::valid).toList(), said::toString);
-        assertTrue(told(said, "DONE ", ChildResult.class)
+            parseLines(output, "MEASURED ", Measurement.class).map(Measurement::valid).toList(), output::toString);
+        assertTrue(parseLines(output, "DONE ", ChildResult.class)
             .anyMatch((each) -> each.settings().get("JVM flags").contains("-Xmx2g")));
     }
 
@@ -106,9 +106,9 @@ class PeersAssemblyTest
         return peer.redirectErrorStream(true).start();
     }
 
-    private static <T> Stream<T> told(final List<String> said, final String prefix, final Class<T> type)
+    private static <T> Stream<T> parseLines(final List<String> output, final String prefix, final Class<T> type)
     {
-        return said.stream().filter((line) -> line.startsWith(prefix))
+        return output.stream().filter((line) -> line.startsWith(prefix))
             .map((line) -> BenchJson.ofLine(line.substring(prefix.length()), type));
     }
 }

@@ -226,11 +226,11 @@ class RebuildCommandTest
     @Test
     void shouldReplaceCorruptObjectsWithTheirTwinsAndOverlaps() throws IOException
     {
-        Files.write(cold.rest(btc, 1, 16), new byte[0]); // Of two twins the rest is read first.
+        Files.write(cold.partialSegment(btc, 1, 16), new byte[0]); // Of two twins the rest is read first.
         cold.segment(btc, 1, 16);
         ColdDirectory.corrupt(cold.segment(btc, 17, 60));
-        cold.rest(btc, 17, 40);
-        cold.rest(btc, 30, 60);
+        cold.partialSegment(btc, 17, 40);
+        cold.partialSegment(btc, 30, 60);
 
         final CommandRun run = expect(0, "rebuilt BTC-USD lastTxid=58 ", rebuild());
 

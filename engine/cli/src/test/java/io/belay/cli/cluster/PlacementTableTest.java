@@ -19,11 +19,11 @@ class PlacementTableTest
     private static final long BETAS = 102;
     private static final long SINCE_MS = 1_766_426_400_999L;
 
-    private final Map<String, DegradedPermit> rights = new TreeMap<>();
+    private final Map<String, DegradedPermit> permits = new TreeMap<>();
 
     private void add(final String market, final long aloneJournalId, final int aloneNodeId, final ReportedReplica standby)
     {
-        rights.put(market, new DegradedPermit(market, 1, aloneJournalId, aloneNodeId,
+        permits.put(market, new DegradedPermit(market, 1, aloneJournalId, aloneNodeId,
             new ReportedReplicaSet(1, new ReportedReplica(ALPHAS, 1, true), standby), new RaftPosition(0, 0), SINCE_MS));
     }
 
@@ -38,7 +38,7 @@ class PlacementTableTest
         add("SOL", ALPHAS, 1, new ReportedReplica(0, 3, false));
         add("XRP", ALPHAS, 1, new ReportedReplica(0, 0, false));
         final StringWriter out = new StringWriter();
-        PlacementTable.print(rights, Map.of(1, "alpha", 2, "beta"), new PrintWriter(out));
+        PlacementTable.print(permits, Map.of(1, "alpha", 2, "beta"), new PrintWriter(out));
 
         assertEquals("""
             MARKET               SINCE                OWNER        STANDBY
@@ -58,7 +58,7 @@ class PlacementTableTest
         add("ADA", 0, 0, new ReportedReplica(BETAS, 2, true));
         add("XETR.DE000BASF111.CONTINUOUS", BETAS, 2, new ReportedReplica(BETAS, 2, true));
         final StringWriter out = new StringWriter();
-        PlacementTable.print(rights, Map.of(1, "frankfurt-primary", 2, "beta"), new PrintWriter(out));
+        PlacementTable.print(permits, Map.of(1, "frankfurt-primary", 2, "beta"), new PrintWriter(out));
 
         assertEquals("""
             MARKET                       SINCE                OWNER             STANDBY

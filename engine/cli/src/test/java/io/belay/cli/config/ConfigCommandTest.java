@@ -36,7 +36,7 @@ class ConfigCommandTest
         return Files.write(directory.resolve(name), linesByKey.values()).toString();
     }
 
-    private static CommandRun assertEnds(final int code, final String... args)
+    private static CommandRun assertExits(final int code, final String... args)
     {
         final CommandRun run = CommandRun.of(args);
         assertEquals(code, run.code(), run::toString);
@@ -51,7 +51,7 @@ class ConfigCommandTest
 
     private List<String> differences(final int code, final String one, final String other) throws IOException
     {
-        return assertEnds(code, "config", "check", file("one", one.split(" ", -1)), file("other", other.split(" ", -1))).out()
+        return assertExits(code, "config", "check", file("one", one.split(" ", -1)), file("other", other.split(" ", -1))).out()
             .lines().filter((line) -> line.matches("(belay|aeron)\\..*")).toList();
     }
 
@@ -61,8 +61,8 @@ class ConfigCommandTest
     {
         final String file = file("bad", line, "belay.node=alpha", "belay.dir=/none");
 
-        assertEquals(assertEnds(2, "node", file, "--print-config").err(), assertEnds(2, "config", "check", file).err());
-        assertHas("belay: " + file + ": ", assertEnds(2, "config", "check", file("good"), file).err());
+        assertEquals(assertExits(2, "node", file, "--print-config").err(), assertExits(2, "config", "check", file).err());
+        assertHas("belay: " + file + ": ", assertExits(2, "config", "check", file("good"), file).err());
     }
 
     @Test
@@ -70,8 +70,8 @@ class ConfigCommandTest
     {
         for (final String line : List.of("aeron.threading.mode=INVOKER", "aeron.mtu.length=long", "belay.link=sealed"))
         {
-            assertEnds(2, "config", "check", file("inside", line, "belay.driver.embedded=true"));
-            assertHas("WARNING no media driver would start", assertEnds(0, "config", "check", file("beside", line)).err());
+            assertExits(2, "config", "check", file("inside", line, "belay.driver.embedded=true"));
+            assertHas("WARNING no media driver would start", assertExits(0, "config", "check", file("beside", line)).err());
         }
     }
 
@@ -79,19 +79,19 @@ class ConfigCommandTest
     void shouldCheckEachNodeOfThePackagedFile()
     {
         final String file = "../../scripts/package/belay.properties";
-        final CommandRun run = assertEnds(0, "config", "check", file);
+        final CommandRun run = assertExits(0, "config", "check", file);
 
         assertEquals(new CommandRun(0,
             file + ": node alpha would start in /var/lib/belay/alpha, as set by the systemd unit\n" +
             file + ": node beta would start in /var/lib/belay/beta, as set by the systemd unit\n", ""), run);
         assertEquals(file + ": node beta would start in /disk\n",
-            assertEnds(0, "config", "check", file, "-Dbelay.node=beta", "-Dbelay.dir=/disk").out());
+            assertExits(0, "config", "check", file, "-Dbelay.node=beta", "-Dbelay.dir=/disk").out());
     }
 
     @Test
     void shouldPrintWarningSharedByAllNodesOnce() throws IOException
     {
-        final String err = assertEnds(0, "config", "check",
+        final String err = assertExits(0, "config", "check",
             file("doubt", "belay.readers.keep.bytes=1g", "belay.market.B.w=1", "belay.node.beta.endpoint=far:9002")).err();
 
         assertEquals(3, err.lines().count(), err);
@@ -108,10 +108,10 @@ class ConfigCommandTest
             "belay.node.alpha.clients=localhost:9021", sharded, far};
 
         assertHas("WARNING store risk has several markets, but cannot reach a shard whose owner is on another machine: set " +
-            "belay.node.beta.clients", assertEnds(0, "config", "check", file("far", addresses)).err());
-        assertEquals("", assertEnds(0, "config", "check", file("far", addresses), "-Dbelay.node.beta.clients=far:9022").err());
-        assertEquals("", assertEnds(0, "config", "check", file("near", sharded)).err());
-        assertEquals("", assertEnds(0, "config", "check", file("one", "belay.link=network", "belay.kv.r.markets=A", far)).err());
+            "belay.node.beta.clients", assertExits(0, "config", "check", file("far", addresses)).err());
+        assertEquals("", assertExits(0, "config", "check", file("far", addresses), "-Dbelay.node.beta.clients=far:9022").err());
+        assertEquals("", assertExits(0, "config", "check", file("near", sharded)).err());
+        assertEquals("", assertExits(0, "config", "check", file("one", "belay.link=network", "belay.kv.r.markets=A", far)).err());
     }
 
     @Test
@@ -142,7 +142,7 @@ class ConfigCommandTest
         final String file = file("alias", "belay.link=encrypted", "belay.link.secret.file=/s", "belay.node=alpha", "belay.dir=/a",
             "belay.coordination.members=a@h:1,b@h:11,c@h:21", "belay.coordination.member=a", "belay.coordination.directory=/c");
 
-        assertHas("belay.link=sealed #", assertEnds(0, command, "--print-config", file).out());
+        assertHas("belay.link=sealed #", assertExits(0, command, "--print-config", file).out());
     }
 
     @Test
@@ -177,7 +177,7 @@ class ConfigCommandTest
         "nothing.like.it|'belay config docs' lists all"})
     void shouldSuggestCorrectionForUnknownKey(final String key, final String words) throws IOException
     {
-        assertHas(words, assertEnds(2, "config", "explain", key, "--config", file("any")).err());
+        assertHas(words, assertExits(2, "config", "explain", key, "--config", file("any")).err());
     }
 
     @ParameterizedTest
@@ -200,13 +200,13 @@ class ConfigCommandTest
             file("full", "belay.driver.profile=frugal", "belay.market.B.failover.after=1s", "belay.kv.risk.markets=A");
 
         assertHas(words.replace("FILE", file),
-            assertEnds(0, "config", "explain", key, "--config", file, "-Dbelay.disk.timeout=3000ms").out());
+            assertExits(0, "config", "explain", key, "--config", file, "-Dbelay.disk.timeout=3000ms").out());
     }
 
     @Test
     void shouldExplainAKeyOfAFileThatIsRefused() throws IOException
     {
-        final CommandRun run = assertEnds(0, "config", "explain", "belay.wal.mtu", "--config", file("bad", "belay.wal.mtu=9k"));
+        final CommandRun run = assertExits(0, "config", "explain", "belay.wal.mtu", "--config", file("bad", "belay.wal.mtu=9k"));
 
         assertHas("WARNING no node would start: 'belay.wal.mtu=9k'", run.err());
         assertHas("a multiple of 32 default 8192 machines may use different values in effect 9k (", run.out());
@@ -219,7 +219,7 @@ class ConfigCommandTest
             .filter((paragraph) -> paragraph.contains("| default | range | meaning |"))
             .collect(Collectors.joining("\n\n", "", "\n"));
 
-        assertEquals(tables, assertEnds(0, "config", "docs").out());
+        assertEquals(tables, assertExits(0, "config", "docs").out());
     }
 
     @Test
@@ -234,6 +234,6 @@ class ConfigCommandTest
         assertEquals(List.of(), keys.stream().map((key) -> known.find(key).orElseThrow().plainMeaning())
             .filter((meaning) -> meaning.matches(".*([\\[\\]`]|\\.md).*")).toList());
         assertHas("serves published files to other machines.",
-            assertEnds(0, "config", "explain", "belay.node.NAME.files", "--config", file).out());
+            assertExits(0, "config", "explain", "belay.node.NAME.files", "--config", file).out());
     }
 }

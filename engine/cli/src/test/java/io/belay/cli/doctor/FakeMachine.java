@@ -16,7 +16,7 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
 
-/** The kernel's files and the network of a machine that shows nothing until a test says so. Only the host "here" is known. */
+/** Fakes the kernel's files and the network. No file exists until a test adds it, and only the host "here" resolves. */
 public final class FakeMachine implements Network
 {
     final Map<String, Boolean> queryNodes = new HashMap<>();
@@ -44,7 +44,7 @@ public final class FakeMachine implements Network
         }
     }
 
-    /** All lies on one file system. */
+    /** Puts all paths on one file system of this type. */
     public FakeMachine on(final String type, final String options)
     {
         return with("/proc/self/mountinfo", "32 2 254:0 / / rw,relatime shared:1 - " + type + " /dev/vda " + options);

@@ -6,9 +6,7 @@ import java.util.List;
 
 import picocli.CommandLine;
 
-/**
- * One run of a command as the shell would do it, with what it printed.
- */
+/** The exit status and output of a journal command that was run in this JVM. */
 record CommandRun(int exitCode, String out, String err)
 {
     static CommandRun dump(final Object... arguments)
@@ -49,7 +47,7 @@ record CommandRun(int exitCode, String out, String err)
         return out.lines().toList();
     }
 
-    /** The sequences that were printed, in the form for people. */
+    /** Returns the sequences in the text output. */
     List<Long> sequences()
     {
         return sequences(out);

@@ -119,7 +119,7 @@ class DumpCommandTest
 
         assertEquals(141, exitCode);
         assertEquals("", err.toString());
-        assertEquals(1, writes[0], "it went on writing to nobody");
+        assertEquals(1, writes[0], "writes after the output was closed");
     }
 
     @Test

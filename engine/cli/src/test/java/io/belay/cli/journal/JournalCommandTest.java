@@ -27,7 +27,7 @@ class JournalCommandTest
 
     /** Fails as if a mapped page could not be read. */
     @Command(name = "unlucky")
-    private static final class UnluckyCommand extends JournalCommand
+    private static final class FaultingCommand extends JournalCommand
     {
         @Override
         int run(final JournalFiles files, final Output output, final PrintWriter notes)
@@ -43,7 +43,7 @@ class JournalCommandTest
         final Path directory = temp.resolve("journal");
         new TestJournal(directory).close();
 
-        final CommandRun run = CommandRun.of(new UnluckyCommand(), directory);
+        final CommandRun run = CommandRun.of(new FaultingCommand(), directory);
         assertEquals(6, run.exitCode());
         assertEquals("what was read before\n", run.out());
         assertTrue(

@@ -36,7 +36,7 @@ class ReplayCommandTest
     private TestJournal journal;
 
     /** A standard output on which every write fails. */
-    private record Refusing(String reason) implements WritableByteChannel
+    private record FailingChannel(String reason) implements WritableByteChannel
     {
         @Override
         public int write(final ByteBuffer source) throws IOException
@@ -162,7 +162,7 @@ class ReplayCommandTest
     {
         journal.append(btc.frame("a"));
 
-        final CommandRun run = CommandRun.of(new ReplayCommand(new Refusing("Broken pipe")), directory);
+        final CommandRun run = CommandRun.of(new ReplayCommand(new FailingChannel("Broken pipe")), directory);
         assertEquals(141, run.exitCode());
         assertEquals("", run.out());
         assertEquals("", run.err());
@@ -173,10 +173,10 @@ class ReplayCommandTest
     {
         journal.append(btc.frame("a"));
 
-        final CommandRun run = CommandRun.of(new ReplayCommand(new Refusing("No space left on device")), directory);
+        final CommandRun run = CommandRun.of(new ReplayCommand(new FailingChannel("No space left on device")), directory);
         assertEquals(74, run.exitCode());
         assertTrue(run.err().startsWith("replay: failed frames=1 "), run.err());
-        assertEquals(-1, run.err().indexOf("to resume"), "what of it was written is not known");
+        assertEquals(-1, run.err().indexOf("to resume"), "it is not known how much was written");
         assertTrue(run.err().endsWith(
             "replay: cannot write to standard output: No space left on device. The output is incomplete\n"), run.err());
     }

@@ -93,11 +93,11 @@ class TailCommandTest
         try (TestJournal journal = new TestJournal(directory))
         {
             journal.append(btc.frame("a"));
-            final CountDownLatch told = new CountDownLatch(1);
-            final Follower follower = new Follower(told);
+            final CountDownLatch firstOutput = new CountDownLatch(1);
+            final Follower follower = new Follower(firstOutput);
             final CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(() -> follower.run(
                 directory, "-f", "--market", "ETH-USD", "--interval", "1ms", "--limit", "1"));
-            assertTrue(told.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "it waits without a word");
+            assertTrue(firstOutput.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "the command printed no note while waiting");
             journal.append(eth.frame("b"));
 
             assertEquals(0, exitCode.get(RESULT_TIMEOUT_S, TimeUnit.SECONDS));
@@ -113,10 +113,10 @@ class TailCommandTest
         private final StringWriter out;
         private final StringWriter err;
 
-        private Follower(final CountDownLatch told)
+        private Follower(final CountDownLatch firstOutput)
         {
-            out = new Telling(told);
-            err = new Telling(told);
+            out = new SignallingWriter(firstOutput);
+            err = new SignallingWriter(firstOutput);
         }
 
         private int run(final Object... arguments)
@@ -127,13 +127,13 @@ class TailCommandTest
         }
     }
 
-    private static final class Telling extends StringWriter
+    private static final class SignallingWriter extends StringWriter
     {
-        private final CountDownLatch told;
+        private final CountDownLatch firstOutput;
 
-        private Telling(final CountDownLatch told)
+        private SignallingWriter(final CountDownLatch firstOutput)
         {
-            this.told = told;
+            this.firstOutput = firstOutput;
         }
 
         @Override
@@ -141,7 +141,7 @@ class TailCommandTest
         {
             if (getBuffer().length() > 0)
             {
-                told.countDown();
+                firstOutput.countDown();
             }
         }
     }
@@ -149,8 +149,8 @@ class TailCommandTest
     @Test
     void shouldReportJournalReplacedByResync() throws Exception
     {
-        final CountDownLatch told = new CountDownLatch(1);
-        final Follower follower = new Follower(told);
+        final CountDownLatch firstOutput = new CountDownLatch(1);
+        final Follower follower = new Follower(firstOutput);
         final CompletableFuture<Integer> exitCode;
         try (TestJournal journal = new TestJournal(directory))
         {
@@ -161,7 +161,7 @@ class TailCommandTest
 
             exitCode = CompletableFuture.supplyAsync(
                 () -> follower.run(directory, "-f", "--market", "BTC-USD", "--interval", "1ms"));
-            assertTrue(told.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "it reads nothing");
+            assertTrue(firstOutput.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "the command printed no entry");
         }
 
         // The journals' clock is fixed, so the new files even have the same names.
@@ -335,11 +335,11 @@ class TailCommandTest
             journal.append(btc.frame("0"));
             journal.append(btc.frame("1"));
             final int count = 3000;
-            final CountDownLatch told = new CountDownLatch(1);
-            final Follower follower = new Follower(told);
+            final CountDownLatch firstOutput = new CountDownLatch(1);
+            final Follower follower = new Follower(firstOutput);
             final CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(() -> follower.run(
                 directory, "-f", "-n", "1", "--interval", "1ms", "--limit", count, "--payload", "none"));
-            assertTrue(told.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "it reads nothing");
+            assertTrue(firstOutput.await(RESULT_TIMEOUT_S, TimeUnit.SECONDS), "the command printed no entry");
             while (!exitCode.isDone() && journal.journal().appendedSequence() < 20 * count)
             {
                 // Appended without a sync, and while the follower reads.

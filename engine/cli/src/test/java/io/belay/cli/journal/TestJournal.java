@@ -28,8 +28,8 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A real journal with small files, and ways to damage it. It writes in the mode QUEUE, in which an entry is in the file before
- * it is synced: the tests read open journals, and need tails that are not durable yet.
+ * A real journal with small files, and methods to corrupt it. It uses the write mode QUEUE, in which an entry is in the file
+ * before it is fsynced, because the tests read open journals and need tails that are not durable yet.
  */
 public final class TestJournal implements AutoCloseable
 {
@@ -90,7 +90,7 @@ public final class TestJournal implements AutoCloseable
         return JournalFiles.open(directory).paths();
     }
 
-    /** Appends frames of so many bytes until another file was begun. */
+    /** Appends frames of this length until the journal rolls to a new file. */
     void fillFile(final WalEntries entries, final int frameLength) throws IOException
     {
         final int count = files().size();
@@ -103,7 +103,7 @@ public final class TestJournal implements AutoCloseable
         sync();
     }
 
-    /** Lets the journal do all its background work: summaries of finished files, the next file. */
+    /** Runs housekeeping until it has written the summaries of finished files and prepared the next file. */
     void doHousekeeping() throws Exception
     {
         while (journal.housekeeping().doWork() > 0)
@@ -112,7 +112,7 @@ public final class TestJournal implements AutoCloseable
         }
     }
 
-    /** The files as they are now: what a process that dies at this moment leaves. */
+    /** Copies the files as they would be left if the process died now. */
     void copyTo(final Path target) throws IOException
     {
         copy(directory, target);
@@ -135,18 +135,18 @@ public final class TestJournal implements AutoCloseable
         }
     }
 
-    /** Offset in a file of the last place at which a text stands. */
+    /** Returns the offset of the last occurrence of a text in a file. */
     static long find(final Path file, final String text) throws IOException
     {
-        return latin(file).lastIndexOf(text);
+        return readLatin1(file).lastIndexOf(text);
     }
 
-    /** Changes the message of the cycle header and makes its checksum right again. */
+    /** Changes the message of the cycle header, and recomputes its checksum. */
     static void changeHeader(final Path file, final HeaderChange change) throws IOException
     {
         final byte[] bytes = Files.readAllBytes(file);
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        final int envelope = latin(file).indexOf("BLAY");
+        final int envelope = readLatin1(file).indexOf("BLAY");
         change.apply(buffer, envelope + Envelope.LENGTH);
 
         final int length = buffer.getInt(envelope + 8, ByteOrder.LITTLE_ENDIAN);
@@ -156,21 +156,21 @@ public final class TestJournal implements AutoCloseable
         Files.write(file, bytes);
     }
 
-    /** Makes a file carry the layouts of {@link NextSchema}. */
+    /** Replaces the schema in a file's header with that of {@link NextSchema}. */
     static void carryNextSchema(final Path file) throws IOException
     {
-        final byte[] layouts = NextSchema.irBytes();
+        final byte[] schema = NextSchema.irBytes();
         changeHeader(
             file,
             (buffer, offset) ->
             {
                 final int length = offset + MessageHeaderEncoder.ENCODED_LENGTH + CycleHeaderEncoder.BLOCK_LENGTH;
-                buffer.putInt(length, layouts.length, ByteOrder.LITTLE_ENDIAN);
-                buffer.putBytes(length + Integer.BYTES, layouts);
+                buffer.putInt(length, schema.length, ByteOrder.LITTLE_ENDIAN);
+                buffer.putBytes(length + Integer.BYTES, schema);
             });
     }
 
-    /** Where the first entry of a file begins. */
+    /** Returns the offset of a file's first entry. */
     static long beginOfEntries(final Path file) throws IOException
     {
         try (CycleFile cycle = CycleFile.open(file))
@@ -182,7 +182,7 @@ public final class TestJournal implements AutoCloseable
         }
     }
 
-    /** Where the last entry of a file ends. */
+    /** Returns the offset after a file's last entry. */
     static long endOfEntries(final Path file) throws IOException
     {
         try (CycleFile cycle = CycleFile.open(file))
@@ -197,7 +197,7 @@ public final class TestJournal implements AutoCloseable
         }
     }
 
-    private static String latin(final Path file) throws IOException
+    private static String readLatin1(final Path file) throws IOException
     {
         return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
     }

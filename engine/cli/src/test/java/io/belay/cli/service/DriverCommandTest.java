@@ -192,16 +192,16 @@ class DriverCommandTest
 
         try
         {
-            final List<String> said = new ArrayList<>();
+            final List<String> output = new ArrayList<>();
             for (final Process driver : drivers)
             {
-                said.add(String.valueOf(driver.inputReader().readLine()));
+                output.add(String.valueOf(driver.inputReader().readLine()));
             }
 
-            assertEquals(1, said.stream().filter((line) -> line.startsWith("READY")).count(), said::toString);
+            assertEquals(1, output.stream().filter((line) -> line.startsWith("READY")).count(), output::toString);
             for (final Process driver : drivers)
             {
-                assertTrue(driver.isAlive() || 6 == driver.waitFor(), () -> said + " ended with " + driver.exitValue());
+                assertTrue(driver.isAlive() || 6 == driver.waitFor(), () -> output + " ended with " + driver.exitValue());
             }
         }
         finally

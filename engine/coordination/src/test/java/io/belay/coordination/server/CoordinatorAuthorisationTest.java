@@ -31,12 +31,12 @@ class CoordinatorAuthorisationTest
     @Test
     void shouldLetOthersReadTheArchiveButNotChangeIt()
     {
-        try (Store store = new Store(directory);
-            AeronArchive other = AeronArchive.connect(store.parts().peerArchiveClient(store.aeron())
+        try (CoordinatorArchive store = new CoordinatorArchive(directory);
+            AeronArchive other = AeronArchive.connect(store.contexts().peerArchiveClient(store.aeron())
                 .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30))
                 .controlRequestChannel(store.archive().context().controlChannel())))
         {
-            final long logId = store.list().findLastTerm().recordingId;
+            final long logId = store.recordingLog().findLastTerm().recordingId;
             for (final Executable change : List.<Executable>of(
                 () -> other.purgeRecording(logId),
                 () -> other.truncateRecording(logId, 0),
@@ -56,9 +56,9 @@ class CoordinatorAuthorisationTest
     @Test
     void shouldAllowOnlyTheClusterRequestsThatBelayMakes()
     {
-        try (Store store = new Store(directory))
+        try (CoordinatorArchive store = new CoordinatorArchive(directory))
         {
-            final AuthorisationService service = store.parts().consensusModule(() -> {}).authorisationServiceSupplier().get();
+            final AuthorisationService service = store.contexts().consensusModule(() -> {}).authorisationServiceSupplier().get();
             final int schema = AdminRequestDecoder.SCHEMA_ID;
             final byte[] anonymous = {};
 

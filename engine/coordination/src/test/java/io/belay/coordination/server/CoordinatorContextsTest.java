@@ -40,10 +40,10 @@ class CoordinatorContextsTest
     void shouldReportAeronClusterTerminationDuringStartup() throws Exception
     {
         final CountDownLatch hasEnded = new CountDownLatch(1);
-        try (Store store = new Store(directory))
+        try (CoordinatorArchive store = new CoordinatorArchive(directory))
         {
-            store.client().purgeRecording(store.list().findLastTerm().recordingId);
-            try (ConsensusModule module = ConsensusModule.launch(store.parts().consensusModule(hasEnded::countDown)))
+            store.client().purgeRecording(store.recordingLog().findLastTerm().recordingId);
+            try (ConsensusModule module = ConsensusModule.launch(store.contexts().consensusModule(hasEnded::countDown)))
             {
                 assertTrue(hasEnded.await(40, TimeUnit.SECONDS), module::toString);
             }

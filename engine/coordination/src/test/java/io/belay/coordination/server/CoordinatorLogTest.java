@@ -107,7 +107,7 @@ class CoordinatorLogTest
     {
         Await.until(List.of(names) + " take part", () ->
         {
-            final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(2);
+            final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.query(2);
 
             return null != coordinatorQueryResult.leader() &&
                 Stream.of(names).map(group.members()::named).allMatch(coordinatorQueryResult::isParticipating);

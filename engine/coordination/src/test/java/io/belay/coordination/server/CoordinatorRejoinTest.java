@@ -1,9 +1,9 @@
 package io.belay.coordination.server;
 
 import static io.belay.coordination.server.Group.ALPHA;
+import static io.belay.coordination.server.Group.acquirePermit;
 import static io.belay.coordination.server.Group.arbiter;
-import static io.belay.coordination.server.Group.take;
-import static io.belay.coordination.server.Group.whole;
+import static io.belay.coordination.server.Group.releaseForBoth;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,24 +40,24 @@ class CoordinatorRejoinTest
     void shouldStartWhenRecordingLogNamesMissingRecording()
     {
         group = new Group(3, directory).startAll();
-        take(whole(arbiter(1, group.log())), ALPHA);
-        Await.until("all take part", () -> group.takesPart("c3"));
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
+        Await.until("all take part", () -> group.isParticipating("c3"));
         group.stop("c3");
         IoUtil.delete(group.directoryOf("c3").resolve("archive").toFile(), false);
         group.start("c3");
-        Await.until("it takes part", () -> group.takesPart("c3"));
+        Await.until("c3 participates", () -> group.isParticipating("c3"));
     }
 
     /** Aeron Cluster would not start without the listed snapshot. */
     @Test
     void shouldTakeANewSnapshotWhenItsOwnIsGone()
     {
-        try (Store store = new Store(directory))
+        try (CoordinatorArchive store = new CoordinatorArchive(directory))
         {
             final long snapshot = store.snapshot(1_000);
-            assertTrue(store.comeback().isReplayable(store.client(), store.list().findLastTerm()));
+            assertTrue(store.rejoin().isReplayable(store.client(), store.recordingLog().findLastTerm()));
             store.client().purgeRecording(snapshot);
-            assertFalse(store.comeback().isReplayable(store.client(), store.list().findLastTerm()));
+            assertFalse(store.rejoin().isReplayable(store.client(), store.recordingLog().findLastTerm()));
         }
     }
 
@@ -66,11 +66,11 @@ class CoordinatorRejoinTest
     @Timeout(value = 40, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldNotWaitForSnapshotAfterArchiveStops()
     {
-        try (Store store = new Store(directory))
+        try (CoordinatorArchive store = new CoordinatorArchive(directory))
         {
             final CountersReader counters = store.aeron().countersReader();
             assertThrows(CoordinatorRefusedException.class,
-                () -> store.comeback().installSnapshot(new LeaderLogInfo(1, 0, 0, 1), () ->
+                () -> store.rejoin().installSnapshot(new LeaderLogInfo(1, 0, 0, 1), () ->
             {
                 counters.forEach((id, typeId, key, label) ->
                 {

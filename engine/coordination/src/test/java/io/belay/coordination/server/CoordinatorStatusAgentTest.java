@@ -33,14 +33,14 @@ class CoordinatorStatusAgentTest
             CoordinatorStatusPoller question =
                 new CoordinatorStatusPoller(self, self.archiveEndpoint(), 1, streams, StatusRequest.RESPONSE_PORT))
         {
-            final CoordinatorStatusAgent desk =
+            final CoordinatorStatusAgent agent =
                 new CoordinatorStatusAgent(new CoordinatorService(self.id(), 1, () -> {}), log, self, () -> false,
                 new LinearizableReads(self.id(), CoordinatorContexts.HEARTBEAT_TIMEOUT_NS), streams, () -> null);
             final long startNs = System.nanoTime();
             Await.until("the driver has looked", () -> System.nanoTime() - startNs > 2 * LIVENESS_NS);
             Await.until("an answer", () ->
             {
-                desk.doWork();
+                agent.doWork();
                 question.doWork();
 
                 return question.hasResponse();
@@ -67,12 +67,12 @@ class CoordinatorStatusAgentTest
             CoordinatorStatusPoller before = new CoordinatorStatusPoller(self, self.archiveEndpoint(), 1, streams, answers);
             CoordinatorStatusPoller question = new CoordinatorStatusPoller(absent, absent.archiveEndpoint(), 1, streams, answers))
         {
-            final CoordinatorStatusAgent desk =
+            final CoordinatorStatusAgent agent =
                 new CoordinatorStatusAgent(new CoordinatorService(self.id(), 1, () -> {}), log, self, () -> false,
                 new LinearizableReads(self.id(), CoordinatorContexts.HEARTBEAT_TIMEOUT_NS), streams, () -> null);
             Await.until("an answer at that port", () ->
             {
-                desk.doWork();
+                agent.doWork();
                 before.doWork();
 
                 return all.poll((message, offset, length, sourceId) -> true, 1) > 0;

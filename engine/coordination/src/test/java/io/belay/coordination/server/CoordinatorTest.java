@@ -2,11 +2,11 @@ package io.belay.coordination.server;
 
 import static io.belay.coordination.server.Group.ALPHA;
 import static io.belay.coordination.server.Group.BETA;
+import static io.belay.coordination.server.Group.acquirePermit;
 import static io.belay.coordination.server.Group.arbiter;
-import static io.belay.coordination.server.Group.mayGoAlone;
-import static io.belay.coordination.server.Group.needsNone;
-import static io.belay.coordination.server.Group.take;
-import static io.belay.coordination.server.Group.whole;
+import static io.belay.coordination.server.Group.releaseForBoth;
+import static io.belay.coordination.server.Group.releasePermit;
+import static io.belay.coordination.server.Group.tryAcquirePermit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -101,7 +101,7 @@ class CoordinatorTest
         ScopedSystemProperties.callWith(Map.of("aeron.ipc.mtu.length", "65504"), () ->
         {
             starting.start();
-            Await.until("it waits or is done", () -> Thread.State.BLOCKED == starting.getState() || start.isDone());
+            Await.until("the start is blocked or done", () -> Thread.State.BLOCKED == starting.getState() || start.isDone());
 
             return null;
         });
@@ -240,29 +240,30 @@ class CoordinatorTest
     void shouldRememberDegradedModePermissionAfterRestart()
     {
         group = new Group(1, directory).startAll();
-        take(whole(arbiter(1, group.log())), ALPHA);
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
         group.stop("c1");
         group.start("c1");
 
         final CoordinatorArbiter beta = arbiter(2, group.log());
         final CoordinatorArbiter alpha = arbiter(1, group.log());
-        take(alpha, ALPHA);
+        acquirePermit(alpha, ALPHA);
         for (int i = 0; i < 200; i++)
         {
             beta.doWork();
-            assertFalse(mayGoAlone(beta, BETA));
+            assertFalse(tryAcquirePermit(beta, BETA));
             alpha.doWork();
         }
 
-        needsNone(alpha, ALPHA);
-        Await.until("it is given back", () -> alpha.doWork() >= 0 && beta.doWork() >= 0 && mayGoAlone(beta, BETA));
+        releasePermit(alpha, ALPHA);
+        Await.until("beta acquires the released permit",
+            () -> alpha.doWork() >= 0 && beta.doWork() >= 0 && tryAcquirePermit(beta, BETA));
     }
 
     @Test
     void shouldStartFromASnapshot()
     {
         group = new Group(1, directory).startAll();
-        take(whole(arbiter(1, group.log())), ALPHA);
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
         try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(group.members(), group.aeronDirectory()))
         {
             assertTrue(inquiry.snapshot(TimeUnit.SECONDS.toNanos(20)));
@@ -271,8 +272,8 @@ class CoordinatorTest
         Await.until("a snapshot", this::isSnapshotWritten);
         group.stop("c1");
         group.start("c1");
-        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(20);
-        assertEquals(1, Group.holder(coordinatorQueryResult));
+        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.query(20);
+        assertEquals(1, Group.permitHolder(coordinatorQueryResult));
         assertTrue(coordinatorQueryResult.state().isReportedByBoth("BTC-USD"));
         assertFalse(coordinatorQueryResult.state().isReportedByBoth("ETH-USD"));
         assertEquals(group.members().all().get(0), coordinatorQueryResult.leader());
@@ -333,23 +334,24 @@ class CoordinatorTest
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
-        final CoordinatorArbiter alpha = whole(arbiter(1, log));
-        take(alpha, ALPHA);
+        final CoordinatorArbiter alpha = releaseForBoth(arbiter(1, log));
+        acquirePermit(alpha, ALPHA);
 
         final String leader = group.leader(log);
         group.stop(leader);
         final CoordinatorArbiter beta = arbiter(2, group.log());
-        mayGoAlone(beta, BETA);
-        needsNone(alpha, ALPHA);
-        Await.until("the others go on", () -> alpha.doWork() >= 0 && beta.doWork() >= 0 && mayGoAlone(beta, BETA));
-        assertFalse(mayGoAlone(alpha, ALPHA));
+        tryAcquirePermit(beta, BETA);
+        releasePermit(alpha, ALPHA);
+        Await.until("the others grant the permit",
+            () -> alpha.doWork() >= 0 && beta.doWork() >= 0 && tryAcquirePermit(beta, BETA));
+        assertFalse(tryAcquirePermit(alpha, ALPHA));
 
         group.start(leader);
         group.stop(group.leader(log));
-        mayGoAlone(alpha, ALPHA);
-        needsNone(beta, BETA);
+        tryAcquirePermit(alpha, ALPHA);
+        releasePermit(beta, BETA);
         Await.until("the one that was gone takes part", () ->
-            beta.doWork() >= 0 && alpha.doWork() >= 0 && mayGoAlone(alpha, ALPHA));
+            beta.doWork() >= 0 && alpha.doWork() >= 0 && tryAcquirePermit(alpha, ALPHA));
         assertEquals(2, group.running().size());
     }
 
@@ -357,15 +359,15 @@ class CoordinatorTest
     void shouldReportLocalStateWithoutLeader() throws IOException
     {
         group = new Group(3, directory).startAll();
-        take(whole(arbiter(1, group.log())), ALPHA);
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
         // The other two are a quorum, so the permit may have been granted before c3 has applied it.
         group.awaitState("c3", (state) -> state.permits().containsKey("BTC-USD") && 1 == state.permits().get("BTC-USD").nodeId());
         group.stop("c1");
         group.stop("c2");
 
-        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.look(2);
+        final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult = group.query(2);
         assertNull(coordinatorQueryResult.leader());
         assertEquals("c3", coordinatorQueryResult.source().name());
-        assertEquals(1, Group.holder(coordinatorQueryResult));
+        assertEquals(1, Group.permitHolder(coordinatorQueryResult));
     }
 }

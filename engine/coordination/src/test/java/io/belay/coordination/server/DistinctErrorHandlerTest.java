@@ -12,8 +12,8 @@ class DistinctErrorHandlerTest
     @Test
     void shouldDistinguishErrorsByKindIgnoringNumbersInMessages()
     {
-        final List<String> said = new ArrayList<>();
-        final DistinctErrorHandler errors = new DistinctErrorHandler((error) -> said.add(error.getMessage()));
+        final List<String> logged = new ArrayList<>();
+        final DistinctErrorHandler errors = new DistinctErrorHandler((error) -> logged.add(error.getMessage()));
         for (int position = 0; position < 1_000; position += 32)
         {
             errors.onError(new IllegalStateException("requested replay start position=" + position + " is less than 4096"));
@@ -22,7 +22,7 @@ class DistinctErrorHandlerTest
 
         errors.onError(new IllegalStateException());
         assertEquals(List.of("requested replay start position=0 is less than 4096",
-            "requested replay start position=0 is less than 4096"), said.subList(0, 2));
-        assertEquals(3, said.size());
+            "requested replay start position=0 is less than 4096"), logged.subList(0, 2));
+        assertEquals(3, logged.size());
     }
 }

@@ -39,14 +39,14 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Members as they run in production, all in this process, and those who ask them. */
+/** Real coordinators and their clients, all in this JVM. */
 final class Group implements AutoCloseable
 {
     static final long MARKET = 7;
     static final long ALPHA = 0xA;
     static final long BETA = 0xB;
 
-    private static final int NOISE_BYTES = 1_300;
+    private static final int FILLER_BYTES = 1_300;
 
     private final GroupMembers members;
     private final Path directory;
@@ -61,7 +61,7 @@ final class Group implements AutoCloseable
         this.directory = directory;
     }
 
-    /** Members c1, c2 and so on of a group on this machine. */
+    /** Returns members c1, c2 and so on, on free loopback ports. */
     static GroupMembers onFreePorts(final int count)
     {
         return GroupMembers.parse(IntStream.rangeClosed(1, count)
@@ -69,7 +69,7 @@ final class Group implements AutoCloseable
             .collect(Collectors.joining(",")));
     }
 
-    /** Of a market that both nodes have. */
+    /** Returns the epoch chain of a market with two replicas. */
     private static EpochChain chain()
     {
         final EpochChain chain = new EpochChain();
@@ -90,7 +90,7 @@ final class Group implements AutoCloseable
         return directory.resolve(name);
     }
 
-    /** What Aeron has reported, at any member. */
+    /** Returns the errors that Aeron has reported at any member. */
     List<String> errors()
     {
         return errors;
@@ -157,7 +157,7 @@ final class Group implements AutoCloseable
         return MediaDriver.launch(driverContext(livenessNs));
     }
 
-    /** Configures a driver that gives up a client that has said nothing for so long. */
+    /** Configures a driver with this client liveness timeout. */
     static MediaDriver.Context driverContext(final long livenessNs)
     {
         return new MediaDriver.Context()
@@ -169,7 +169,7 @@ final class Group implements AutoCloseable
             .sharedIdleStrategy(new BackoffIdleStrategy(0, 0, 50_000, 1_000_000));
     }
 
-    /** One that does not end this process when its driver ends. */
+    /** Configures a client that does not exit the JVM when its driver stops. */
     static Aeron.Context client(final String aeronDirectory)
     {
         return new Aeron.Context().aeronDirectoryName(aeronDirectory).errorHandler((error) -> {});
@@ -183,20 +183,20 @@ final class Group implements AutoCloseable
         return log;
     }
 
-    /** The name of one of those that run. */
+    /** Waits until a running member is the leader, and returns its name. */
     String leader(final CoordinatorLog log)
     {
-        Await.until("a leader", () -> log.poll((buffer, offset, length) -> {}) >= 0 && null != log.leader() &&
+        Await.until("a leader is elected", () -> log.poll((buffer, offset, length) -> {}) >= 0 && null != log.leader() &&
             running.containsKey(log.leader().name()));
 
         return log.leader().name();
     }
 
-    CoordinatorAdminClient.CoordinatorQueryResult look(final int seconds)
+    CoordinatorAdminClient.CoordinatorQueryResult query(final int seconds)
     {
-        try (CoordinatorAdminClient inquiry = new CoordinatorAdminClient(members, aeronDirectory()))
+        try (CoordinatorAdminClient admin = new CoordinatorAdminClient(members, aeronDirectory()))
         {
-            return inquiry.query(TimeUnit.SECONDS.toNanos(seconds));
+            return admin.query(TimeUnit.SECONDS.toNanos(seconds));
         }
     }
 
@@ -205,40 +205,40 @@ final class Group implements AutoCloseable
     {
         final GroupMembers.Member member = members.named(name);
         try (AeronStreams streams = AeronStreams.connect(aeronDirectory(), "test", TimeUnit.SECONDS.toNanos(5), (error) -> {});
-            CoordinatorStatusPoller question =
+            CoordinatorStatusPoller request =
                 new CoordinatorStatusPoller(member, member.archiveEndpoint(), members.all().size(), streams,
                 StatusRequest.RESPONSE_PORT))
         {
             Await.until("the state of " + name, () ->
             {
-                question.doWork();
+                request.doWork();
 
-                return question.hasResponse() && condition.test(question.state());
+                return request.hasResponse() && condition.test(request.state());
             });
         }
     }
 
-    /** It follows the others, as far as a leader has told. */
-    boolean takesPart(final String name)
+    /** Returns whether a status query shows the member as participating. */
+    boolean isParticipating(final String name)
     {
-        return look(2).isParticipating(members.named(name));
+        return query(2).isParticipating(members.named(name));
     }
 
-    /** Commands that nobody understands take room in the log like any others. */
+    /** Grows the Raft log with meaningless commands until the condition holds. */
     static void fillUntil(final String what, final CoordinatorLog log, final BooleanSupplier isEnough)
     {
-        final UnsafeBuffer noise = new UnsafeBuffer(new byte[NOISE_BYTES]);
-        final ExpandableArrayBuffer question = new ExpandableArrayBuffer();
-        new NodeRemovalEncoder().wrapAndApplyHeader(question, 0, new MessageHeaderEncoder()).nodeId(9);
+        final UnsafeBuffer filler = new UnsafeBuffer(new byte[FILLER_BYTES]);
+        final ExpandableArrayBuffer request = new ExpandableArrayBuffer();
+        new NodeRemovalEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder()).nodeId(9);
         Await.until(what, () ->
         {
             int count = 0;
-            while (count < 100 && log.propose(noise, 0, noise.capacity()))
+            while (count < 100 && log.propose(filler, 0, filler.capacity()))
             {
                 count++;
             }
 
-            log.propose(question, 0, MessageHeaderEncoder.ENCODED_LENGTH + NodeRemovalEncoder.BLOCK_LENGTH);
+            log.propose(request, 0, MessageHeaderEncoder.ENCODED_LENGTH + NodeRemovalEncoder.BLOCK_LENGTH);
 
             return log.poll((buffer, offset, length) -> {}) >= 0 && isEnough.getAsBoolean();
         });
@@ -246,16 +246,16 @@ final class Group implements AutoCloseable
 
     static void fill(final CoordinatorLog log, final int count)
     {
-        final UnsafeBuffer noise = new UnsafeBuffer(new byte[NOISE_BYTES]);
-        final int[] taken = new int[1];
-        Await.until(count + " commands more", () ->
+        final UnsafeBuffer filler = new UnsafeBuffer(new byte[FILLER_BYTES]);
+        final int[] proposed = new int[1];
+        Await.until(count + " more commands are proposed", () ->
         {
-            while (taken[0] < count && log.propose(noise, 0, noise.capacity()))
+            while (proposed[0] < count && log.propose(filler, 0, filler.capacity()))
             {
-                taken[0]++;
+                proposed[0]++;
             }
 
-            return log.poll((buffer, offset, length) -> {}) >= 0 && taken[0] == count;
+            return log.poll((buffer, offset, length) -> {}) >= 0 && proposed[0] == count;
         });
     }
 
@@ -264,37 +264,37 @@ final class Group implements AutoCloseable
         return new CoordinatorArbiter(nodeId, log, SystemNanoClock.INSTANCE, (marketId) -> "BTC-USD", (marketId) -> List.of());
     }
 
-    /** As both nodes say once the market is live. */
-    static CoordinatorArbiter whole(final CoordinatorArbiter arbiter)
+    /** Releases the permit for both journals, as the nodes do once the market is live. */
+    static CoordinatorArbiter releaseForBoth(final CoordinatorArbiter arbiter)
     {
         for (final long journalId : new long[]{BETA, ALPHA})
         {
-            needsNone(arbiter, journalId);
-            Await.until("the group knows", () -> arbiter.doWork() >= 0 && arbiter.isIdle());
+            releasePermit(arbiter, journalId);
+            Await.until("the coordinators have recorded the release", () -> arbiter.doWork() >= 0 && arbiter.isIdle());
         }
 
         return arbiter;
     }
 
-    static void needsNone(final CoordinatorArbiter arbiter, final long journalId)
+    static void releasePermit(final CoordinatorArbiter arbiter, final long journalId)
     {
         arbiter.releasePermit(MARKET, journalId, chain());
     }
 
-    /** The node that may go on alone; 0 for none. */
-    static int holder(final CoordinatorAdminClient.CoordinatorQueryResult coordinatorQueryResult)
+    /** Returns the id of the node that may run degraded, or 0. */
+    static int permitHolder(final CoordinatorAdminClient.CoordinatorQueryResult result)
     {
-        return coordinatorQueryResult.state().permits().get("BTC-USD").nodeId();
+        return result.state().permits().get("BTC-USD").nodeId();
     }
 
-    static boolean mayGoAlone(final CoordinatorArbiter arbiter, final long journalId)
+    static boolean tryAcquirePermit(final CoordinatorArbiter arbiter, final long journalId)
     {
         return arbiter.tryAcquirePermit(MARKET, journalId, chain());
     }
 
-    static void take(final CoordinatorArbiter arbiter, final long journalId)
+    static void acquirePermit(final CoordinatorArbiter arbiter, final long journalId)
     {
-        Await.until("a right", () -> arbiter.doWork() >= 0 && mayGoAlone(arbiter, journalId));
+        Await.until("the permit is acquired", () -> arbiter.doWork() >= 0 && tryAcquirePermit(arbiter, journalId));
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.belay.coordination.server;
 
 import static io.belay.coordination.server.Group.ALPHA;
+import static io.belay.coordination.server.Group.acquirePermit;
 import static io.belay.coordination.server.Group.arbiter;
 import static io.belay.coordination.server.Group.fill;
 import static io.belay.coordination.server.Group.fillUntil;
-import static io.belay.coordination.server.Group.take;
-import static io.belay.coordination.server.Group.whole;
+import static io.belay.coordination.server.Group.releaseForBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
@@ -46,16 +46,16 @@ class PurgedLogRejoinTest
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
-        take(whole(arbiter(1, log)), ALPHA);
+        acquirePermit(releaseForBoth(arbiter(1, log)), ALPHA);
         group.stop("c3");
-        fillUntil("the others delete the beginning of their log", log, () -> hasDeletedItsBeginning("c1", "c2"));
+        fillUntil("the others delete the beginning of their log", log, () -> hasPurgedLog("c1", "c2"));
 
-        switchOnTogether();
-        Await.until("a member that was away, and is switched on with the others", () -> group.takesPart("c3"));
+        restartAll();
+        Await.until("a member that was away, and is switched on with the others", () -> group.isParticipating("c3"));
 
         empty("c3");
-        switchOnTogether();
-        Await.until("a member with an empty disk, which is switched on with the others", () -> group.takesPart("c3"));
+        restartAll();
+        Await.until("a member with an empty disk, which is switched on with the others", () -> group.isParticipating("c3"));
 
         empty("c3");
         fill(log, MORE_COUNT);
@@ -64,14 +64,14 @@ class PurgedLogRejoinTest
         group.start(leader);
         fill(log, 1);
         group.start("c3");
-        Await.until("a member with an empty disk, after an election", () -> group.takesPart("c3"));
+        Await.until("a member with an empty disk, after an election", () -> group.isParticipating("c3"));
 
         group.stop("c1");
-        assertEquals(1, Group.holder(group.look(30)));
+        assertEquals(1, Group.permitHolder(group.query(30)));
     }
 
     /** Restarts all members, so that there is no leader yet to tell a member what it lacks. */
-    private void switchOnTogether()
+    private void restartAll()
     {
         group.stop("c1");
         group.stop("c2");
@@ -84,7 +84,7 @@ class PurgedLogRejoinTest
         IoUtil.delete(group.directoryOf(name).toFile(), false);
     }
 
-    private boolean hasDeletedItsBeginning(final String... names)
+    private boolean hasPurgedLog(final String... names)
     {
         return Set.of(names).stream().noneMatch((name) -> Files.exists(group.directoryOf(name).resolve("archive/0-0.rec")));
     }

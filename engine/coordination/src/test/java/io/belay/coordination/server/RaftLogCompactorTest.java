@@ -21,13 +21,13 @@ class RaftLogCompactorTest
 {
     @TempDir
     private Path directory;
-    private Store store;
+    private CoordinatorArchive store;
     private long nowNs;
 
     @BeforeEach
     void open()
     {
-        store = new Store(directory);
+        store = new CoordinatorArchive(directory);
     }
 
     @AfterEach
@@ -43,7 +43,7 @@ class RaftLogCompactorTest
         store.snapshot(1_000);
         store.snapshot(3_000);
         store.snapshot(2_000);
-        look(keeper(3_000, store.parts().archiveClient(store.aeron())));
+        runOnce(compactor(3_000, store.contexts().archiveClient(store.aeron())));
         assertEquals(List.of(0L, 3L, 4L, 5L, 6L), CoordinatorRejoin.recordings(store.client()));
     }
 
@@ -53,26 +53,26 @@ class RaftLogCompactorTest
     {
         store.snapshot(1_000);
         store.snapshot(2_000);
-        final AeronArchive.Context context = store.parts().archiveClient(store.aeron());
-        final RaftLogCompactor keeper = keeper(3_000, context);
-        look(keeper);
+        final AeronArchive.Context context = store.contexts().archiveClient(store.aeron());
+        final RaftLogCompactor compactor = compactor(3_000, context);
+        runOnce(compactor);
         context.controlRequestChannel(null); // Prevents the compactor from connecting.
-        assertDoesNotThrow(() -> look(keeper));
+        assertDoesNotThrow(() -> runOnce(compactor));
         store.snapshot(3_000);
-        assertThrows(ConfigurationException.class, () -> look(keeper));
+        assertThrows(ConfigurationException.class, () -> runOnce(compactor));
     }
 
-    private RaftLogCompactor keeper(final long snapshotPosition, final AeronArchive.Context context)
+    private RaftLogCompactor compactor(final long snapshotPosition, final AeronArchive.Context context)
     {
         final CoordinatorService service = new CoordinatorService(0, 1, () -> {});
         service.onStart(CoordinatorServiceTest.cluster(snapshotPosition), null);
 
-        return store.keeper(service, context, () -> nowNs);
+        return store.compactor(service, context, () -> nowNs);
     }
 
-    private void look(final RaftLogCompactor keeper)
+    private void runOnce(final RaftLogCompactor compactor)
     {
         nowNs += TimeUnit.SECONDS.toNanos(1);
-        keeper.doWork();
+        compactor.doWork();
     }
 }

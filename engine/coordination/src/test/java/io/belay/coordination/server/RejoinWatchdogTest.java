@@ -7,21 +7,21 @@ import org.junit.jupiter.api.Test;
 
 class RejoinWatchdogTest
 {
-    private static final long PATIENCE_NS = RejoinWatchdog.TIMEOUT_NS;
+    private static final long TIMEOUT_NS = RejoinWatchdog.TIMEOUT_NS;
 
     private long nowNs = 1L << 60;
     private int count;
-    private boolean takesPart;
+    private boolean isParticipating;
     private boolean hasLeader;
     private final RejoinWatchdog watch = new RejoinWatchdog(() -> count++, () -> nowNs);
-    private final Agent agent = watch.attach(() -> takesPart, () -> hasLeader);
+    private final Agent agent = watch.attach(() -> isParticipating, () -> hasLeader);
 
     @Test
     void shouldNotTriggerWithoutLeader() throws Exception
     {
-        pass(10 * PATIENCE_NS);
+        pass(10 * TIMEOUT_NS);
         hasLeader = true;
-        pass(PATIENCE_NS);
+        pass(TIMEOUT_NS);
         assertEquals(0, count);
     }
 
@@ -30,17 +30,17 @@ class RejoinWatchdogTest
     {
         hasLeader = true;
         agent.doWork();
-        pass(PATIENCE_NS + 1);
+        pass(TIMEOUT_NS + 1);
         assertEquals(1, count);
-        pass(PATIENCE_NS + 1);
+        pass(TIMEOUT_NS + 1);
         assertEquals(1, count);
-        pass(PATIENCE_NS);
+        pass(TIMEOUT_NS);
         assertEquals(2, count);
 
-        takesPart = true;
-        pass(PATIENCE_NS);
-        takesPart = false;
-        pass(PATIENCE_NS + 1);
+        isParticipating = true;
+        pass(TIMEOUT_NS);
+        isParticipating = false;
+        pass(TIMEOUT_NS + 1);
         assertEquals(3, count);
     }
 

@@ -7,21 +7,21 @@ import org.junit.jupiter.api.Test;
 /** A leader whose disk stalls steps down, so that another one can be elected. */
 class StalledLeaderDetectorTest
 {
-    private static final long LOOK_NS = 100_000_000L;
+    private static final long POLL_NS = 100_000_000L;
 
     private long nowNs = 1;
-    private long signs;
+    private long archiveProgress;
     private boolean isLeader = true;
     private int endCount;
     private final StalledLeaderDetector leader =
-        new StalledLeaderDetector(() -> signs, () -> isLeader, () -> endCount++, () -> nowNs);
+        new StalledLeaderDetector(() -> archiveProgress, () -> isLeader, () -> endCount++, () -> nowNs);
 
     private void pass(final long durationNs, final boolean isDiskWell)
     {
-        for (long passedNs = 0; passedNs < durationNs; passedNs += LOOK_NS)
+        for (long passedNs = 0; passedNs < durationNs; passedNs += POLL_NS)
         {
-            nowNs += LOOK_NS;
-            signs += isDiskWell && 0 == nowNs / LOOK_NS % 10 ? 1 : 0;
+            nowNs += POLL_NS;
+            archiveProgress += isDiskWell && 0 == nowNs / POLL_NS % 10 ? 1 : 0;
             leader.doWork();
         }
     }
@@ -55,7 +55,7 @@ class StalledLeaderDetectorTest
         assertEquals(0, endCount);
 
         isLeader = true; // It was elected, because its log is as long as the others'.
-        pass(LOOK_NS, false);
+        pass(POLL_NS, false);
         assertEquals(1, endCount);
     }
 

@@ -5,7 +5,7 @@ import static io.belay.coordination.server.Group.BETA;
 import static io.belay.coordination.server.Group.MARKET;
 import static io.belay.coordination.server.Group.arbiter;
 import static io.belay.coordination.server.Group.fillUntil;
-import static io.belay.coordination.server.Group.whole;
+import static io.belay.coordination.server.Group.releaseForBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -69,18 +69,18 @@ class UncommittedTailTest
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
-        whole(arbiter(1, log));
+        releaseForBoth(arbiter(1, log));
         final String leader = group.leader(log);
         final Iterator<String> others = without(leader).iterator();
         final String returning = others.next();
         group.stop(returning);
 
         final RightAnswerDecoder answer = new RightAnswerDecoder();
-        Await.until("the present version", () -> wish(log, answer));
+        Await.until("the present version", () -> requestPermit(log, answer));
         try (AgentRunner voice = start(new LongLog(group, returning, leader)))
         {
             group.stop(others.next());
-            Await.until("an answer", () -> wish(log, answer) && BETA == answer.journalId());
+            Await.until("an answer", () -> requestPermit(log, answer) && BETA == answer.journalId());
             assertFalse(voice.isClosed());
         }
 
@@ -88,11 +88,11 @@ class UncommittedTailTest
 
         group.stop(leader);
         without(leader).forEach(group::start);
-        assertEquals(0, Group.holder(group.look(60)));
+        assertEquals(0, Group.permitHolder(group.query(60)));
     }
 
     /** Sends beta's request for the permit, which takes effect once it carries the current version. */
-    private static boolean wish(final CoordinatorLog log, final RightAnswerDecoder answer)
+    private static boolean requestPermit(final CoordinatorLog log, final RightAnswerDecoder answer)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final RightRequestEncoder request = new RightRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
@@ -128,7 +128,7 @@ class UncommittedTailTest
         {
             group.stop(others.next());
             final long startNs = System.nanoTime();
-            fillUntil("it has stored what nobody else has", log, () -> System.nanoTime() - startNs > WHILE_ALONE_NS);
+            fillUntil("the leader has stored uncommitted commands", log, () -> System.nanoTime() - startNs > WHILE_ALONE_NS);
             assertFalse(voice.isClosed());
         }
 
@@ -137,7 +137,7 @@ class UncommittedTailTest
         group.leader(log);
         group.errors().clear();
         group.start(first);
-        Await.until("it takes part", () -> group.takesPart(first));
+        Await.until("the former leader participates", () -> group.isParticipating(first));
         assertFalse(group.errors().stream().anyMatch((error) -> error.contains("Truncating Cluster Log")),
             () -> String.join("\n", group.errors()));
     }

@@ -74,6 +74,6 @@ class ColdArchiveTest extends ColdRig
         write(live);
 
         assertEquals(live.entries(1, 30), read(ReadPosition.BEGINNING));
-        assertEquals(live.entries(25, 30), read(at(25)), "who has read the other one sees that it differs");
+        assertEquals(live.entries(25, 30), read(at(25)), "a reader of the other history sees the difference");
     }
 }

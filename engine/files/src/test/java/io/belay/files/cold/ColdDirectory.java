@@ -32,26 +32,26 @@ public final class ColdDirectory
             Content.of(market.getBytes(UTF_8)));
     }
 
-    public Path segment(final MarketHistoryFixture marketHistoryFixture, final long first, final long last) throws IOException
+    public Path segment(final MarketHistoryFixture source, final long first, final long last) throws IOException
     {
-        final PackedSegment segment = marketHistoryFixture.pack(first, last);
+        final PackedSegment segment = source.pack(first, last);
 
         return put(segment.head().name(ObjectName.Kind.SEGMENT), segment);
     }
 
-    public Path rest(final MarketHistoryFixture marketHistoryFixture, final long first, final long last) throws IOException
+    public Path partialSegment(final MarketHistoryFixture source, final long first, final long last) throws IOException
     {
-        final PackedSegment segment = marketHistoryFixture.pack(first, last);
+        final PackedSegment segment = source.pack(first, last);
 
         return put(segment.head().name(ObjectName.Kind.REST), segment);
     }
 
-    /** Its content is "state POSITION". */
-    public Path snapshot(final MarketHistoryFixture marketHistoryFixture, final long position) throws IOException
+    /** Writes a snapshot with the content "state POSITION". */
+    public Path snapshot(final MarketHistoryFixture source, final long position) throws IOException
     {
-        final StoredSnapshot stored = marketHistoryFixture.store(position)
-            .snapshots.newest(marketHistoryFixture.history.marketId());
-        try (NodeSnapshots.OpenSnapshot file = marketHistoryFixture.snapshots.open(stored))
+        final StoredSnapshot stored = source.store(position)
+            .snapshots.newest(source.history.marketId());
+        try (NodeSnapshots.OpenSnapshot file = source.snapshots.open(stored))
         {
             return put(new ObjectName(ObjectName.Kind.SNAPSHOT, stored.marketId(), position, position, stored.epoch()), file);
         }

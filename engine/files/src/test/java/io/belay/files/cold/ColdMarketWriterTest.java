@@ -41,7 +41,7 @@ class ColdMarketWriterTest extends ColdRig
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(16);
         final ColdMarketWriter writer = resume(node);
-        store.listLate(true);
+        store.freezeListings(true);
         MarketHistoryFixture.of(15).frame(new byte[3]).put(store, 1, 16);
 
         assertThrows(CorruptObjectException.class, () -> flush(writer, node));
@@ -75,22 +75,22 @@ class ColdMarketWriterTest extends ColdRig
         final MarketHistoryFixture node = MarketHistoryFixture.of(20).handOver(2).to(35);
         final ColdMarketWriter writer = feed(resume(node), node);
 
-        pass(50, writer);
+        runSeconds(50, writer);
         assertEquals("1-16.segment 17-32.segment", stored());
-        pass(10, writer);
+        runSeconds(10, writer);
         assertEquals("1-16.segment 17-32.segment 33-35.rest", stored());
         assertEquals(35, writer.storedPosition());
         assertRebuilt(node, 1);
 
         final int calls = store.callCount();
-        pass(600, writer);
+        runSeconds(600, writer);
         assertEquals(calls, store.callCount(), "a quiet market costs nothing");
     }
 
     @Test
     void shouldSplitBySizeAndResetByteCountAtEachBoundary() throws IOException
     {
-        config = new ColdConfig(16, 2_000, REST_NS, 2, 0);
+        config = new ColdConfig(16, 2_000, PARTIAL_INTERVAL_NS, 2, 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(5).frame(new byte[2_000]).to(14).frame(new byte[2_000]).to(18)
             .frame(new byte[1_900]);
         write(node);
@@ -137,18 +137,18 @@ class ColdMarketWriterTest extends ColdRig
         final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         final ColdMarketWriter owner = feed(resume(node), node);
         final ColdMarketWriter standby = feed(resume(node), node);
-        pass(300, owner, standby);
-        assertEquals("1-16.segment 17-20.rest", inShort(store.written.stream()));
+        runSeconds(300, owner, standby);
+        assertEquals("1-16.segment 17-20.rest", shortNames(store.written.stream()));
         assertEquals(20, standby.storedPosition());
 
         feed(standby, node.to(34));
-        pass(119, null, standby);
+        runSeconds(119, null, standby);
         assertEquals("1-16.segment 17-20.rest", stored());
-        pass(1, null, standby);
+        runSeconds(1, null, standby);
         assertEquals("1-16.segment 17-32.segment 33-34.rest", stored());
 
-        pass(300, feed(owner, node), standby);
-        assertEquals("1-16.segment 17-20.rest 17-32.segment 33-34.rest", inShort(store.written.stream()));
+        runSeconds(300, feed(owner, node), standby);
+        assertEquals("1-16.segment 17-20.rest 17-32.segment 33-34.rest", shortNames(store.written.stream()));
         assertRebuilt(node, 1);
     }
 
@@ -156,7 +156,7 @@ class ColdMarketWriterTest extends ColdRig
     void shouldBufferAtMostSixteenSegmentsAtStandby() throws IOException
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(17 * 16);
-        pass(1, null, feed(resume(node), node));
+        runSeconds(1, null, feed(resume(node), node));
 
         assertEquals("1-16.segment", stored());
     }
@@ -166,7 +166,7 @@ class ColdMarketWriterTest extends ColdRig
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(16);
         final ColdMarketWriter writer = resume(node);
-        store.listLate(true);
+        store.freezeListings(true);
         store.failWhen(() -> !stored().isEmpty());
         assertThrows(IOException.class, () -> flush(writer, node));
         assertEquals(0, writer.storedPosition());
@@ -174,7 +174,7 @@ class ColdMarketWriterTest extends ColdRig
         store.failWhen(() -> false);
         writer.flush(nowNs);
         assertEquals(16, writer.storedPosition());
-        assertEquals("1-16.segment", inShort(store.written.stream()));
+        assertEquals("1-16.segment", shortNames(store.written.stream()));
     }
 
     @Test
@@ -182,13 +182,13 @@ class ColdMarketWriterTest extends ColdRig
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         final ColdMarketWriter writer = resume(node);
-        store.listLate(true);
+        store.freezeListings(true);
         flush(writer, node);
         flush(writer, node.to(18));
         assertEquals("1-10.rest 1-16.segment 17-18.rest", stored());
         assertRebuilt(node, 1);
 
-        store.listLate(false);
+        store.freezeListings(false);
         assertEquals(18, resume(node).position().position());
         assertEquals("1-16.segment 17-18.rest", stored());
     }
@@ -295,12 +295,12 @@ class ColdMarketWriterTest extends ColdRig
     {
         final MarketHistoryFixture node = MarketHistoryFixture.of(20).snapshot();
         final ColdMarketWriter writer = feed(resume(node), node);
-        pass(1, writer);
+        runSeconds(1, writer);
         assertEquals("1-16.segment 17-21.rest 20-20.snapshot", stored(), "a snapshot does not stand behind a gap");
 
-        pass(1, feed(writer, node.to(40).snapshot()));
+        runSeconds(1, feed(writer, node.to(40).snapshot()));
         assertEquals("17-32.segment 20-20.snapshot 33-41.rest 40-40.snapshot", stored());
-        pass(1, feed(writer, node.to(50).snapshot()));
+        runSeconds(1, feed(writer, node.to(50).snapshot()));
         assertEquals("33-48.segment 40-40.snapshot 49-51.rest 50-50.snapshot", stored());
         assertRebuilt(node, 41);
 
@@ -312,7 +312,7 @@ class ColdMarketWriterTest extends ColdRig
     @Test
     void shouldDeleteNothingWhenAllSnapshotsAreRetained() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 0, 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(20);
         write(node.snapshot());
         write(node.to(25).snapshot());
@@ -327,13 +327,13 @@ class ColdMarketWriterTest extends ColdRig
         final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         write(node.snapshot());
         final ColdMarketWriter promoted = flush(resume(node), node);
-        pass(1, feed(promoted, node.to(7).mark()));
+        runSeconds(1, feed(promoted, node.to(7).mark()));
 
         final int calls = store.callCount();
-        pass(30, feed(promoted, node.to(10)));
+        runSeconds(30, feed(promoted, node.to(10)));
         assertEquals(calls, store.callCount());
         node.store(7);
-        pass(6, promoted);
+        runSeconds(6, promoted);
         assertTrue(stored().endsWith("7-7.snapshot"), this::stored);
     }
 

@@ -32,7 +32,7 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldNeverAskForADeleteWhereNoneIsConfigured() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 0, 0);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 0, 0);
         store.refuseDeletes();
         final MarketHistoryFixture node = MarketHistoryFixture.of(4);
         for (final int position : new int[]{4, 8, 20, 40})
@@ -63,7 +63,7 @@ class ColdRetentionTest extends ColdRig
     @Test
     void shouldKeepAWindowOfTimeHoweverManySnapshotsItHolds() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 2, 30_000);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 2, 30_000);
         final MarketHistoryFixture node = MarketHistoryFixture.of(10);
         final ColdMarketWriter writer = resume(node);
         for (int position = 10; position <= 100; position += 5)

@@ -17,16 +17,16 @@ import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
 import org.agrona.DirectBuffer;
 
-/** A store, a clock, and writers beside nodes. Segments have 16 positions. */
+/** The base class for tests of cold tier writers, with an in-memory object store and a clock. A segment has 16 positions. */
 abstract class ColdRig
 {
-    static final long REST_NS = TimeUnit.MINUTES.toNanos(1);
+    static final long PARTIAL_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     static final RebuildGoal ALL = new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false);
 
     final MemoryStore store = new MemoryStore();
-    ColdConfig config = new ColdConfig(16, 1 << 20, REST_NS, 2, 0);
-    /** Monotonic time has its origin anywhere. */
-    long nowNs = Long.MAX_VALUE - REST_NS;
+    ColdConfig config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 2, 0);
+    /** Starts just before overflow, because a monotonic clock may have any origin. */
+    long nowNs = Long.MAX_VALUE - PARTIAL_INTERVAL_NS;
 
     SegmentStore writersStore()
     {
@@ -36,7 +36,7 @@ abstract class ColdRig
     /** Returns the full name of an object such as "1-16.segment". */
     String object(final String shortName)
     {
-        return store.objects.keySet().stream().filter((name) -> inShort(Stream.of(name)).equals(shortName)).findFirst()
+        return store.objects.keySet().stream().filter((name) -> shortNames(Stream.of(name)).equals(shortName)).findFirst()
             .orElseThrow();
     }
 
@@ -55,7 +55,7 @@ abstract class ColdRig
         return writer;
     }
 
-    /** Gives it what it has not had. */
+    /** Passes the writer all entries after its current position. */
     ColdMarketWriter feed(final ColdMarketWriter writer, final MarketHistoryFixture node) throws IOException
     {
         return feed(writer, node.entries(writer.position().position() + 1, node.last()));
@@ -78,14 +78,14 @@ abstract class ColdRig
         return writer;
     }
 
-    /** A process begins, writes all, and ends. */
+    /** Starts a writer, uploads the node's whole history, and closes the writer. */
     void write(final MarketHistoryFixture node) throws IOException
     {
         flush(resume(node), node).close();
     }
 
-    /** With a duty cycle each second. */
-    void pass(final int seconds, final ColdMarketWriter owner, final ColdMarketWriter... standbys) throws IOException
+    /** Advances the clock, and runs one duty cycle of each writer per second. The owner may be null. */
+    void runSeconds(final int seconds, final ColdMarketWriter owner, final ColdMarketWriter... standbys) throws IOException
     {
         for (int i = 0; i < seconds; i++)
         {
@@ -102,13 +102,13 @@ abstract class ColdRig
         }
     }
 
-    /** As "1-16.segment 17-20.rest", without the origin. */
+    /** Lists the stored objects except the origin, as in "1-16.segment 17-20.rest". */
     String stored()
     {
-        return inShort(store.objects.keySet().stream());
+        return shortNames(store.objects.keySet().stream());
     }
 
-    static String inShort(final Stream<String> names)
+    static String shortNames(final Stream<String> names)
     {
         return String.join(" ", names.filter((name) -> !name.endsWith(".origin"))
             .map((name) -> name.replaceFirst(".*/0*(\\d+)-0*(\\d+)-\\w+", "$1-$2")).toList());
@@ -121,7 +121,7 @@ abstract class ColdRig
         return new MarketPlan(now, MarketHistoryFixture.MARKET_ID, ObjectName.list(now, MarketHistoryFixture.MARKET_ID, 0), goal);
     }
 
-    /** The entries of a rebuilt journal, without its base. */
+    /** Rebuilds a journal, and returns its entries without the history base. */
     List<DirectBuffer> rebuilt(final RebuildGoal goal) throws IOException
     {
         final MarketPlan plan = plan(goal);

@@ -37,19 +37,19 @@ class FileSpoolTest
     void shouldReplayFromAnyEntryWhetherBufferedOrOnDisk() throws IOException
     {
         final long seed = Long.getLong("belay.test.seed", 1);
-        final Random dice = new Random(seed);
+        final Random random = new Random(seed);
         final Path file = Files.write(directory.resolve("spool"), new byte[1 << 20]); // Left by a killed process.
         final Spool twin = new MemorySpool();
         try (FileSpool spool = new FileSpool(file))
         {
             for (int i = 0; i < 100; i++)
             {
-                final byte[] entry = new byte[0 == i % 30 ? 100_000 : dice.nextInt(5_000)];
-                dice.nextBytes(entry);
+                final byte[] entry = new byte[0 == i % 30 ? 100_000 : random.nextInt(5_000)];
+                random.nextBytes(entry);
                 spool.append(new UnsafeBuffer(entry));
                 twin.append(new UnsafeBuffer(entry));
                 final int length = read(twin, 0).length;
-                for (final int offset : new int[]{dice.nextInt(length), length - entry.length - 4})
+                for (final int offset : new int[]{random.nextInt(length), length - entry.length - 4})
                 {
                     assertArrayEquals(read(twin, offset), read(spool, offset), "seed " + seed);
                 }

@@ -100,7 +100,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldNotTrustATruncatedSnapshot() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 1, 0);
         write(MarketHistoryFixture.of(40).snapshot());
         store.objects.compute(object("40-40.snapshot"), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1));
 
@@ -111,7 +111,7 @@ class MarketCheckTest extends ColdRig
     @Test
     void shouldReportAGapBeforeTheSnapshotAndStillReachTheEnd() throws IOException
     {
-        config = new ColdConfig(16, 1 << 20, REST_NS, 1, 0);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 1, 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(40).snapshot();
         write(node);
         node.put(store, 1, 16);

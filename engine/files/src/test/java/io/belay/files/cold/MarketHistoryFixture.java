@@ -22,7 +22,7 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One history of a market, as a node has it. Its first frame is at position 3, and frames are a second apart. */
+/** One node's history of a market. The first frame is at position 3, and frames are a second apart. */
 public final class MarketHistoryFixture
 {
     static final String MARKET = "BTC-USD";
@@ -32,16 +32,16 @@ public final class MarketHistoryFixture
     final MarketHistory history;
     private final List<DirectBuffer> entries = new ArrayList<>();
     private final String market;
-    private final WalEntries maker;
+    private final WalEntries encoder;
 
     private MarketHistoryFixture(final String market)
     {
         this.market = market;
         history = new MarketHistory(MarketId.of(market));
-        maker = new WalEntries(market).ceiling(WalEntries.START_MS + TimeUnit.DAYS.toMillis(1));
+        encoder = new WalEntries(market).ceiling(WalEntries.START_MS + TimeUnit.DAYS.toMillis(1));
     }
 
-    /** With frames up to a position. */
+    /** Creates a history with frames up to a position. */
     public static MarketHistoryFixture of(final long lastPosition)
     {
         return of(MARKET, lastPosition);
@@ -64,60 +64,63 @@ public final class MarketHistoryFixture
 
     public MarketHistoryFixture frame(final byte[] bytes)
     {
-        return add(maker.tick(1_000).frame(bytes));
+        return add(encoder.tick(1_000).frame(bytes));
     }
 
     /** Lets time pass without an entry. */
     public MarketHistoryFixture pause(final long ms)
     {
-        maker.tick(ms);
+        encoder.tick(ms);
 
         return this;
     }
 
-    /** Two entries. */
+    /** Starts and establishes a new epoch, which takes two entries. */
     public MarketHistoryFixture handOver(final int nodeId)
     {
-        return add(maker.epochStart(nodeId)).add(maker.epochEstablished());
+        return add(encoder.epochStart(nodeId)).add(encoder.epochEstablished());
     }
 
-    /** A new node's history, that is the same up to a position. */
+    /** Returns the history of another node, which is a copy of this one up to a position. */
     public MarketHistoryFixture upTo(final long position)
     {
         final MarketHistoryFixture other = new MarketHistoryFixture(market);
         entries(1, position).forEach(other::add);
         final DirectBuffer end = entry(position);
-        other.maker.at(position, Entry.lastTxid(end, 0), Entry.epoch(end, 0), Entry.hlc(end, 0));
+        other.encoder.at(position, Entry.lastTxid(end, 0), Entry.epoch(end, 0), Entry.hlc(end, 0));
 
         return other;
     }
 
-    /** Two entries of an epoch far ahead, with which an operator accepts the loss of what other nodes have. */
+    /** Imitates a forced promotion: starts and establishes a much higher epoch in which the operator has accepted data loss. */
     public MarketHistoryFixture force()
     {
-        final long previous = maker.epoch();
-        maker.at(last(), history.lastTxid(), Epoch.after(previous, 1_000, 2), maker.hlc()).epochStart(2);
-        new EpochStartEncoder().wrap(maker.buffer(), Entry.HEADER_LENGTH).previousEpoch(previous).lossAccepted(BooleanType.T);
-        new Crc32c().seal(maker.buffer(), 0, maker.length());
+        final long previous = encoder.epoch();
+        encoder.at(last(), history.lastTxid(), Epoch.after(previous, 1_000, 2), encoder.hlc()).epochStart(2);
+        new EpochStartEncoder().wrap(encoder.buffer(), Entry.HEADER_LENGTH).previousEpoch(previous).lossAccepted(BooleanType.T);
+        new Crc32c().seal(encoder.buffer(), 0, encoder.length());
 
-        return add(maker).add(maker.epochEstablished());
+        return add(encoder).add(encoder.epochEstablished());
     }
 
-    /** The node stores one as of the last entry, and its mark follows. */
+    /** Stores a snapshot as of the last entry, and appends its SnapshotMark. */
     MarketHistoryFixture snapshot()
     {
         return store(last()).mark();
     }
 
-    /** A new ceiling for a clock that shows a time. The entry keeps the present timestamp, as after an expired ceiling. */
+    /**
+     * Raises the clock ceiling to 3 s after a time. The entry keeps the current timestamp, as it does after a ceiling has
+     * expired.
+     */
     MarketHistoryFixture raiseCeiling(final long nowMs)
     {
-        return add(maker.ceilingLease(nowMs + 3_000));
+        return add(encoder.ceilingLease(nowMs + 3_000));
     }
 
     MarketHistoryFixture mark()
     {
-        return add(maker.snapshotMark(1));
+        return add(encoder.snapshotMark(1));
     }
 
     MarketHistoryFixture store(final long position)
@@ -128,9 +131,9 @@ public final class MarketHistoryFixture
         return this;
     }
 
-    private MarketHistoryFixture add(final WalEntries made)
+    private MarketHistoryFixture add(final WalEntries encoded)
     {
-        add(copyOf(made.buffer(), 0, made.length()));
+        add(copyOf(encoded.buffer(), 0, encoded.length()));
 
         return this;
     }
@@ -172,7 +175,7 @@ public final class MarketHistoryFixture
         return segment.build();
     }
 
-    /** Stores entries as one segment, wherever cuts would be. */
+    /** Stores entries as one segment, ignoring the configured segment boundaries. */
     public ObjectName put(final MemoryStore store, final long first, final long last) throws IOException
     {
         final PackedSegment segment = pack(first, last);

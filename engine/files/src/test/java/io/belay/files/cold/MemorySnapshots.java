@@ -10,7 +10,7 @@ import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotHeadCodec;
 import io.belay.journal.StoredSnapshot;
 
-/** The newest snapshot of one market, at first none. */
+/** Keeps the newest snapshot of one market in memory. */
 public final class MemorySnapshots implements NodeSnapshots
 {
     private StoredSnapshot newest;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 
 import org.agrona.DirectBuffer;
 
-/** A spool without a file. */
+/** An in-memory spool. */
 public final class MemorySpool implements Spool
 {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

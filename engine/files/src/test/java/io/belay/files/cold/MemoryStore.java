@@ -15,27 +15,27 @@ import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 
-/** A store in memory that fails, loses answers and lists late on command. */
+/** An in-memory object store. A test can make it fail, lose responses or return stale listings. */
 public final class MemoryStore implements SegmentStore
 {
     public final NavigableMap<String, byte[]> objects = new TreeMap<>();
-    /** Names of the objects that were made, in their order. */
+    /** The names of the created objects, in order of creation. */
     public final List<String> written = new ArrayList<>();
     private BooleanSupplier fails = () -> false;
     private NavigableMap<String, byte[]> listed = objects;
     private int callCount;
     private boolean refusesDeletes;
 
-    /** Asked before each call, and once more behind each change: then the answer is lost. */
+    /** The condition is evaluated before each operation, and again after each write or delete to imitate a lost response. */
     public void failWhen(final BooleanSupplier condition)
     {
         fails = condition;
     }
 
-    /** Whether listings show what is there now, whatever changes from here on. */
-    public void listLate(final boolean isLate)
+    /** While set, listings show the objects that existed at the time of this call. */
+    public void freezeListings(final boolean isFrozen)
     {
-        listed = isLate ? new TreeMap<>(objects) : objects;
+        listed = isFrozen ? new TreeMap<>(objects) : objects;
     }
 
     void refuseDeletes()
@@ -43,7 +43,7 @@ public final class MemoryStore implements SegmentStore
         refusesDeletes = true;
     }
 
-    /** The same objects, without faults. */
+    /** Returns a store with the same objects and no faults. */
     public MemoryStore copy()
     {
         final MemoryStore copy = new MemoryStore();

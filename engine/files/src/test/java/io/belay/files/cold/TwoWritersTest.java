@@ -31,39 +31,39 @@ class TwoWritersTest extends ColdRig
     @MethodSource("seeds")
     void shouldAlwaysRestoreAllStoredEntries(final long seed) throws IOException
     {
-        final Random dice = new Random(seed);
-        config = new ColdConfig(16, 1_000, REST_NS, 1 + dice.nextInt(2), 0);
+        final Random random = new Random(seed);
+        config = new ColdConfig(16, 1_000, PARTIAL_INTERVAL_NS, 1 + random.nextInt(2), 0);
         final MarketHistoryFixture node = MarketHistoryFixture.of(3);
-        store.failWhen(() -> 0 == dice.nextInt(15));
+        store.failWhen(() -> 0 == random.nextInt(15));
         for (int i = 0; i < 200; i++)
         {
-            final int any = dice.nextInt(writers.length);
-            switch (dice.nextInt(20))
+            final int any = random.nextInt(writers.length);
+            switch (random.nextInt(20))
             {
                 case 0 -> writers[any] = null;
-                case 1 -> store.listLate(dice.nextBoolean());
+                case 1 -> store.freezeListings(random.nextBoolean());
                 case 2 -> node.to(node.last() + 1).snapshot();
                 case 3 -> node.handOver(1 + any);
-                case 4, 5, 6, 7 -> node.to(node.last() + dice.nextInt(8));
-                default -> work(any, node, dice);
+                case 4, 5, 6, 7 -> node.to(node.last() + random.nextInt(8));
+                default -> work(any, node, random);
             }
         }
 
         store.failWhen(() -> false);
-        store.listLate(false);
+        store.freezeListings(false);
         write(node);
         storedTo = node.last();
         assertKept(node);
     }
 
-    private void work(final int which, final MarketHistoryFixture node, final Random dice) throws IOException
+    private void work(final int which, final MarketHistoryFixture node, final Random random) throws IOException
     {
-        nowNs += dice.nextLong(REST_NS / 2);
+        nowNs += random.nextLong(PARTIAL_INTERVAL_NS / 2);
         try
         {
             writers[which] = null == writers[which] ? resume(node) : writers[which];
             final long position = writers[which].position().position();
-            feed(writers[which], node.entries(position + 1, Math.min(node.last(), position + dice.nextInt(20))))
+            feed(writers[which], node.entries(position + 1, Math.min(node.last(), position + random.nextInt(20))))
                 .doWork(nowNs, 0 == which);
             storedTo = Math.max(storedTo, writers[which].storedPosition());
         }

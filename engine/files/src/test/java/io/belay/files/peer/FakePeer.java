@@ -13,21 +13,21 @@ import io.belay.sbe.files.PullResponseDecoder;
 import io.belay.transport.ServerConnection;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Another machine: a real server at the far end of two wires. */
+/** A peer that runs a real {@link FileServer} over in-memory streams. */
 public final class FakePeer
 {
     static final String ENDPOINT = "127.0.0.1:1";
 
-    /** What it has, unless it is given a {@link #source}. */
+    /** The files that the peer serves, unless {@link #source} is replaced. */
     public final Map<String, byte[]> files = new HashMap<>();
-    /** The names that its server has looked for. */
+    /** The names that the server has tried to open. */
     public final List<String> opened = new ArrayList<>();
     public final List<String> errorLog = new ArrayList<>();
     public final Peer peer;
     public FileServer.Source source = this::find;
-    /** So many more answers arrive; the others are lost. */
-    public long answersLeft = Long.MAX_VALUE;
-    /** Of files, in the answers that have arrived. */
+    /** The number of responses that will still be delivered. Later ones are dropped. */
+    public long responsesLeft = Long.MAX_VALUE;
+    /** The number of file bytes in the delivered responses. */
     public long sentBytes;
 
     final Wire requests = new Wire();
@@ -58,12 +58,12 @@ public final class FakePeer
         return ServedContent.of(files.get(requestedContent.name()));
     }
 
-    public void listens(final boolean value)
+    public void setConnected(final boolean value)
     {
         requests.isConnected = value;
     }
 
-    /** Its server can open nothing from now on. */
+    /** Makes every later attempt to open a file fail. */
     public void loseDisk()
     {
         source = (requestedContent) ->
@@ -72,15 +72,15 @@ public final class FakePeer
         };
     }
 
-    /** One duty cycle. */
+    /** Runs one duty cycle of the server. */
     public int serve(final long nowNs)
     {
         final int work = server.serve(nowNs);
         for (byte[] answer = sent.messages.poll(); null != answer; answer = sent.messages.poll())
         {
-            if (answersLeft > 0)
+            if (responsesLeft > 0)
             {
-                answersLeft--;
+                responsesLeft--;
                 sentBytes += decode(answer).bytesLength();
                 answers.messages.add(answer);
             }

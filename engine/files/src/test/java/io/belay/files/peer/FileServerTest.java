@@ -26,10 +26,10 @@ class FileServerTest
     private static final int LENGTH = 100;
 
     private final Wire requests = new Wire();
-    private final Map<String, Wire> askers = new HashMap<>();
+    private final Map<String, Wire> requesters = new HashMap<>();
     private final List<String> errorLog = new ArrayList<>();
     private final FileServer server = new FileServer(
-        requests, (endpoint) -> askers.computeIfAbsent(endpoint, (any) -> new Wire()), this::open, RateLimiter.NONE,
+        requests, (endpoint) -> requesters.computeIfAbsent(endpoint, (any) -> new Wire()), this::open, RateLimiter.NONE,
         errorLog::add);
     private int openCount;
     private long session;
@@ -60,7 +60,7 @@ class FileServerTest
                     throw new IOException("Input/output error");
                 }
 
-                target.put(Noise.bytes(LENGTH), (int)offset, target.remaining());
+                target.put(TestBytes.bytes(LENGTH), (int)offset, target.remaining());
             }
 
             @Override
@@ -77,7 +77,7 @@ class FileServerTest
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final RequestedContent requestedContent = RequestedContent.of(PullKind.FILE, name, 0, LENGTH);
 
-        return Noise.copy(buffer, new PullRequest(1, name.length(), session, offset, 10, 30, endpoint, requestedContent)
+        return TestBytes.copy(buffer, new PullRequest(1, name.length(), session, offset, 10, 30, endpoint, requestedContent)
             .encode(buffer));
     }
 
@@ -89,7 +89,7 @@ class FileServerTest
 
     private List<String> answers()
     {
-        final Deque<byte[]> messages = askers.get(FakePeer.ENDPOINT).messages;
+        final Deque<byte[]> messages = requesters.get(FakePeer.ENDPOINT).messages;
         final List<String> answers =
             messages.stream().map(FakePeer::decode).map((each) -> each.code() + " " + each.chunkOffset()).toList();
         messages.clear();
@@ -132,7 +132,7 @@ class FileServerTest
             send(request(endpoint, "a", 0));
         }
 
-        assertEquals(Map.of(), askers);
+        assertEquals(Map.of(), requesters);
         assertEquals(0, openCount);
     }
 
@@ -140,26 +140,26 @@ class FileServerTest
     void shouldLimitRequestersTo64UntilTheyTimeOut()
     {
         IntStream.rangeClosed(1, 65).forEach((port) -> send(request("127.0.0.1:" + port, "a", 0)));
-        assertEquals(64, askers.size());
+        assertEquals(64, requesters.size());
         assertEquals(64, openCount);
 
         nowNs += SILENCE_NS + 1;
         server.serve(nowNs);
-        assertTrue(askers.values().stream().allMatch((wire) -> wire.isClosed));
+        assertTrue(requesters.values().stream().allMatch((wire) -> wire.isClosed));
         assertEquals(0, openCount);
 
         send(request("127.0.0.1:65", "a", 0));
-        assertEquals(3, askers.get("127.0.0.1:65").messages.size());
+        assertEquals(3, requesters.get("127.0.0.1:65").messages.size());
     }
 
     @Test
     void shouldSurviveArbitraryRequestsWithoutLeaks()
     {
-        final Random random = Noise.random("requests");
+        final Random random = TestBytes.random("requests");
         for (session = 0; session < 10_000; session++)
         {
             nowNs += SILENCE_NS / 50;
-            send(Noise.mangled(request(FakePeer.ENDPOINT, "a", random.nextInt(LENGTH)), random));
+            send(TestBytes.mangled(request(FakePeer.ENDPOINT, "a", random.nextInt(LENGTH)), random));
         }
 
         assertTrue(answers().contains("BAD_OFFSET 0"));
@@ -187,7 +187,7 @@ class FileServerTest
     {
         final Wire late = new Wire();
         late.isConnected = false;
-        askers.put(FakePeer.ENDPOINT, late);
+        requesters.put(FakePeer.ENDPOINT, late);
         assertEquals(List.of(), ask("a", 80));
 
         late.isConnected = true;

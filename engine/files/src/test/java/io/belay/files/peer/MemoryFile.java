@@ -6,15 +6,15 @@ import java.io.UncheckedIOException;
 
 import org.agrona.DirectBuffer;
 
-/** Where one file goes, on a disk that is a buffer. */
+/** The in-memory target of one download. */
 public final class MemoryFile implements PeerDownload.Target, PeerDownload.ReceivedFile
 {
-    /** What has come so far. */
+    /** The bytes received so far. */
     public final ByteArrayOutputStream part = new ByteArrayOutputStream();
-    /** Null until it is committed. */
-    public byte[] shown;
+    /** The complete content, or null until the file is committed. */
+    public byte[] committed;
     public int dropCount;
-    /** Whether its disk refuses to read and to write. */
+    /** Whether reads and writes fail. */
     public boolean isBroken;
 
     private final RequestedContent requestedContent;
@@ -78,9 +78,9 @@ public final class MemoryFile implements PeerDownload.Target, PeerDownload.Recei
     @Override
     public boolean commit()
     {
-        shown = requestedContent.sha256().equals(Noise.digest(part.toByteArray())) ? part.toByteArray() : null;
+        committed = requestedContent.sha256().equals(TestBytes.digest(part.toByteArray())) ? part.toByteArray() : null;
 
-        return null != shown;
+        return null != committed;
     }
 
     @Override
@@ -93,6 +93,6 @@ public final class MemoryFile implements PeerDownload.Target, PeerDownload.Recei
     @Override
     public void close()
     {
-        // What has come stays.
+        // The received bytes are kept, so that the download can resume.
     }
 }

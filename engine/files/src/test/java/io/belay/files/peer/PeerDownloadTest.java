@@ -23,21 +23,21 @@ import org.junit.jupiter.api.Test;
 
 class PeerDownloadTest
 {
-    private static final long ASKER = 77;
+    private static final long REQUESTER = 77;
     private static final String NAME = "rates/eur.csv";
 
     private final FakePeer alpha = new FakePeer("alpha");
-    private final PeerDownload peerDownload = new PeerDownload(ReceiverConfig.DEFAULT, ASKER);
+    private final PeerDownload peerDownload = new PeerDownload(ReceiverConfig.DEFAULT, REQUESTER);
     private byte[] bytes;
     private RequestedContent requestedContent;
     private MemoryFile file;
     private long nowNs;
 
     /** Prepares the download of a file whose first bytes have already been received. */
-    private void want(final int length, final int hereLength)
+    private void prepare(final int length, final int hereLength)
     {
-        bytes = Noise.bytes(length);
-        requestedContent = new RequestedContent(PullKind.FILE, NAME, 0, length, Noise.digest(bytes));
+        bytes = TestBytes.bytes(length);
+        requestedContent = new RequestedContent(PullKind.FILE, NAME, 0, length, TestBytes.digest(bytes));
         file = new MemoryFile(requestedContent);
         file.part.write(bytes, 0, hereLength);
         alpha.files.put(NAME, bytes);
@@ -55,14 +55,14 @@ class PeerDownloadTest
         while (null == peerDownload.result())
         {
             nowNs += 0 == step() + alpha.serve(nowNs) ? TimeUnit.MILLISECONDS.toNanos(100) : 0;
-            assertTrue(nowNs < TimeUnit.MINUTES.toNanos(1), "it never ends");
+            assertTrue(nowNs < TimeUnit.MINUTES.toNanos(1), "the download never finished");
         }
 
         return peerDownload.result();
     }
 
     /** Returns the next request, so that the test can respond instead of the server. */
-    private PullRequest question()
+    private PullRequest nextRequest()
     {
         step();
         step();
@@ -75,31 +75,32 @@ class PeerDownloadTest
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
-        return Noise.copy(buffer, new PullResponseEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).code(code)
+        return TestBytes.copy(buffer,
+            new PullResponseEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).code(code)
             .asker(asker).session(session).chunkOffset(offset).totalLength(bytes.length).putBytes(chunk, 0, chunk.length)
             .limit());
     }
 
     private void reply(final PullCode code, final long offset, final byte[] chunk)
     {
-        alpha.answers.messages.add(answer(ASKER, question().session(), code, offset, chunk));
+        alpha.answers.messages.add(answer(REQUESTER, nextRequest().session(), code, offset, chunk));
     }
 
     @Test
     void shouldNotExposeFileWithWrongDigest()
     {
-        want(20_000, 0);
-        alpha.files.put(NAME, Noise.spoilt(bytes));
+        prepare(20_000, 0);
+        alpha.files.put(NAME, TestBytes.corrupted(bytes));
 
         assertEquals(PeerDownload.Result.WRONG_DIGEST, finish());
-        assertNull(file.shown);
+        assertNull(file.committed);
         assertEquals(0, file.part.size());
     }
 
     @Test
     void shouldIncludeResumedBytesInDigest()
     {
-        want(20, 0);
+        prepare(20, 0);
         file.part.writeBytes(new byte[10]);
         peerDownload.start(alpha.peer, requestedContent, file, nowNs);
 
@@ -110,7 +111,7 @@ class PeerDownloadTest
     @Test
     void shouldRejectFileWithWrongLength()
     {
-        want(100, 0);
+        prepare(100, 0);
         alpha.files.put(NAME, new byte[5]);
 
         assertEquals(PeerDownload.Result.FAILED, finish());
@@ -121,7 +122,7 @@ class PeerDownloadTest
     @Test
     void shouldRejectChunkPastEndOfFile()
     {
-        want(20, 10);
+        prepare(20, 10);
         reply(PullCode.OK, 10, new byte[11]);
         step();
 
@@ -132,12 +133,12 @@ class PeerDownloadTest
     @Test
     void shouldDistinguishMissingFromUnreadableFileAtPeer()
     {
-        want(100, 0);
+        prepare(100, 0);
         alpha.files.clear();
         assertEquals(PeerDownload.Result.NOT_HERE, finish());
 
         alpha.loseDisk();
-        want(100, 0);
+        prepare(100, 0);
         assertEquals(PeerDownload.Result.FAILED, finish());
         assertEquals("peer alpha cannot read the file: see the peer's log", peerDownload.failureReason());
         assertEquals(0, nowNs);
@@ -146,8 +147,8 @@ class PeerDownloadTest
     @Test
     void shouldAbandonPeerThatIsNotListening()
     {
-        alpha.listens(false);
-        want(100, 0);
+        alpha.setConnected(false);
+        prepare(100, 0);
 
         assertEquals(PeerDownload.Result.FAILED, finish());
         assertEquals(ReceiverConfig.DEFAULT.timeoutNs(), nowNs);
@@ -156,19 +157,19 @@ class PeerDownloadTest
     @Test
     void shouldKeepPartialDownloadOnPeerTimeout()
     {
-        alpha.answersLeft = 2;
-        want(50_000, 0);
+        alpha.responsesLeft = 2;
+        prepare(50_000, 0);
 
         assertEquals(PeerDownload.Result.FAILED, finish());
         assertTrue(peerDownload.failureReason().startsWith("no data received from peer alpha"), peerDownload.failureReason());
         assertArrayEquals(Arrays.copyOf(bytes, (int)alpha.sentBytes), file.part.toByteArray());
-        assertNull(file.shown);
+        assertNull(file.committed);
     }
 
     @Test
     void shouldFailImmediatelyOnLocalDiskError()
     {
-        want(100, 0);
+        prepare(100, 0);
         file.isBroken = true;
 
         assertEquals(PeerDownload.Result.FAILED, finish());
@@ -179,13 +180,13 @@ class PeerDownloadTest
     @Test
     void shouldBeginFromZeroAfterABadOffsetButOnlyOnce()
     {
-        want(20, 10);
+        prepare(20, 10);
         reply(PullCode.BAD_OFFSET, 0, new byte[0]);
-        final PullRequest again = question();
+        final PullRequest again = nextRequest();
         assertEquals(0, again.offset());
         assertEquals(0, file.part.size());
 
-        alpha.answers.messages.add(answer(ASKER, again.session(), PullCode.BAD_OFFSET, 0, new byte[0]));
+        alpha.answers.messages.add(answer(REQUESTER, again.session(), PullCode.BAD_OFFSET, 0, new byte[0]));
         step();
         assertEquals(PeerDownload.Result.FAILED, peerDownload.result());
         assertEquals(2, peerDownload.badOffsetCount());
@@ -194,30 +195,31 @@ class PeerDownloadTest
     @Test
     void shouldIgnoreResponsesForAnotherRequesterSessionOrOffset()
     {
-        want(20, 10);
-        final long session = question().session();
-        alpha.answers.messages.add(answer(ASKER + 1, session, PullCode.OK, 10, new byte[10]));
-        alpha.answers.messages.add(answer(ASKER, session - 1, PullCode.NOT_HERE, 0, new byte[0]));
-        alpha.answers.messages.add(answer(ASKER, session, PullCode.OK, 0, new byte[10]));
-        alpha.answers.messages.add(answer(ASKER, session, PullCode.OK, 15, new byte[5]));
+        prepare(20, 10);
+        final long session = nextRequest().session();
+        alpha.answers.messages.add(answer(REQUESTER + 1, session, PullCode.OK, 10, new byte[10]));
+        alpha.answers.messages.add(answer(REQUESTER, session - 1, PullCode.NOT_HERE, 0, new byte[0]));
+        alpha.answers.messages.add(answer(REQUESTER, session, PullCode.OK, 0, new byte[10]));
+        alpha.answers.messages.add(answer(REQUESTER, session, PullCode.OK, 15, new byte[5]));
 
         assertEquals(PeerDownload.Result.STORED, finish());
-        assertArrayEquals(bytes, file.shown);
+        assertArrayEquals(bytes, file.committed);
     }
 
     @Test
     void shouldExposeOnlyCorrectContentForArbitraryResponses()
     {
-        final Random random = Noise.random("answers");
+        final Random random = TestBytes.random("answers");
         final Set<PeerDownload.Result> endings = new HashSet<>();
         for (int i = 0; i < 5_000; i++)
         {
-            want(20, 0);
-            alpha.answers.messages.add(Noise.mangled(answer(ASKER, question().session(), PullCode.OK, 0, bytes), random));
+            prepare(20, 0);
+            alpha.answers.messages.add(TestBytes.mangled(answer(REQUESTER, nextRequest().session(), PullCode.OK, 0, bytes),
+                random));
             step();
 
             endings.add(peerDownload.result());
-            assertArrayEquals(PeerDownload.Result.STORED == peerDownload.result() ? bytes : null, file.shown);
+            assertArrayEquals(PeerDownload.Result.STORED == peerDownload.result() ? bytes : null, file.committed);
         }
 
         assertTrue(endings.containsAll(List.of(PeerDownload.Result.FAILED, PeerDownload.Result.WRONG_DIGEST)),
@@ -227,11 +229,12 @@ class PeerDownloadTest
     @Test
     void shouldIncludeFileAndReplyEndpointInRequest()
     {
-        want(20, 10);
-        final PullRequest request = question();
+        prepare(20, 10);
+        final PullRequest request = nextRequest();
 
         assertEquals(requestedContent, request.requestedContent());
-        assertEquals(List.of(ASKER, 10L, FakePeer.ENDPOINT), List.of(request.clientId(), request.offset(), request.endpoint()));
+        assertEquals(List.of(REQUESTER, 10L, FakePeer.ENDPOINT),
+            List.of(request.clientId(), request.offset(), request.endpoint()));
     }
 
     @Test
@@ -239,10 +242,10 @@ class PeerDownloadTest
     {
         for (final int length : new int[]{0, 1, Wire.MESSAGE_LENGTH_MAX, (2 << 20) + 1})
         {
-            want(length, 0);
+            prepare(length, 0);
 
             assertEquals(PeerDownload.Result.STORED, finish());
-            assertArrayEquals(bytes, file.shown);
+            assertArrayEquals(bytes, file.committed);
         }
 
         assertEquals(0, nowNs);
@@ -252,17 +255,17 @@ class PeerDownloadTest
     @Test
     void shouldFetchOnlyWhatIsMissing()
     {
-        want(20, 10);
+        prepare(20, 10);
 
         assertEquals(PeerDownload.Result.STORED, finish());
-        assertArrayEquals(bytes, file.shown);
+        assertArrayEquals(bytes, file.committed);
         assertEquals(10, alpha.sentBytes);
     }
 
     @Test
     void shouldRequestLostChunkAgainImmediately()
     {
-        want(50_000, 0);
+        prepare(50_000, 0);
         step();
         alpha.serve(nowNs);
         final byte[] first = alpha.answers.messages.removeFirst();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class PeerStoreTest
 {
-    private static final byte[] LONG = Noise.bytes(1_500_000);
+    private static final byte[] LONG = TestBytes.bytes(1_500_000);
 
     @TempDir
     private Path directory;

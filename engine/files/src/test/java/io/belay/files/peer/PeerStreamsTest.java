@@ -52,7 +52,7 @@ class PeerStreamsTest
     @Test
     void shouldCarryAnObjectThatIsLongerThanAllBuffers(@TempDir final Path directory) throws IOException
     {
-        final byte[] bytes = Noise.bytes(7_000_001);
+        final byte[] bytes = TestBytes.bytes(7_000_001);
         Files.write(Files.createDirectory(directory.resolve("cold")).resolve("long"), bytes);
         final String endpoint = "127.0.0.1:" + UdpPorts.free();
         try (BelayDriver driver =

@@ -9,7 +9,7 @@ import io.belay.transport.MessageHandler;
 import io.belay.transport.MessageQueue;
 import io.belay.transport.QueuedOutboundStream;
 
-/** Both ends of a stream, with the messages between them in the test's hand. */
+/** Both ends of a stream. A test can inspect and change the messages in flight. */
 final class Wire extends QueuedOutboundStream implements InboundStream
 {
     static final int MESSAGE_LENGTH_MAX = 8 << 10;
@@ -21,13 +21,13 @@ final class Wire extends QueuedOutboundStream implements InboundStream
 
     Wire()
     {
-        super(0); // Files are only offered.
+        super(0); // File transfer only uses offer, never claim.
     }
 
     @Override
     protected boolean canSend(final int length)
     {
-        assertTrue(length <= MESSAGE_LENGTH_MAX, length + " bytes are too many for a stream");
+        assertTrue(length <= MESSAGE_LENGTH_MAX, length + " bytes exceed the maximum message length");
 
         return isConnected;
     }

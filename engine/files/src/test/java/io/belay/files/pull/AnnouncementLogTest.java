@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.belay.fanout.ReadPosition;
-import io.belay.files.peer.Noise;
+import io.belay.files.peer.TestBytes;
 import io.belay.journal.Sha256;
 import io.belay.journal.tools.WalEntries;
 import org.agrona.DirectBuffer;
@@ -41,12 +41,12 @@ class AnnouncementLogTest
 
     private static byte[] bytesOf(final Announcement file)
     {
-        return Noise.copy(file.encode(), file.encode().capacity());
+        return TestBytes.copy(file.encode(), file.encode().capacity());
     }
 
     private static DirectBuffer whole(final WalEntries entry)
     {
-        return new UnsafeBuffer(Noise.copy(entry.buffer(), entry.length()));
+        return new UnsafeBuffer(TestBytes.copy(entry.buffer(), entry.length()));
     }
 
     private DirectBuffer frame(final String name)
@@ -81,7 +81,7 @@ class AnnouncementLogTest
         assertNull(Announcement.of(whole(market)));
         assertNull(Announcement.of(whole(market.frame(""))));
         assertNull(Announcement.of(whole(market.frame("buy 100 at the market's price"))));
-        assertNull(Announcement.of(whole(market.frame(Noise.copy(market.buffer(), market.length())))));
+        assertNull(Announcement.of(whole(market.frame(TestBytes.copy(market.buffer(), market.length())))));
         assertNull(Announcement.of(whole(market.frame(bytesOf(new Announcement("a", -1, Sha256.OF_NOTHING, "", false, 0))))));
     }
 
@@ -109,12 +109,12 @@ class AnnouncementLogTest
     @Test
     void shouldNeverAcceptNameThatEscapesDirectory()
     {
-        final Random random = Noise.random("announcements");
+        final Random random = TestBytes.random("announcements");
         final byte[] bytes = bytesOf(PullRig.file("a/.b/..c", new byte[1], "alpha"));
         int takenCount = 0;
         for (int i = 0; i < 10_000; i++)
         {
-            final Announcement file = Announcement.of(whole(market.frame(Noise.mangled(bytes, random))));
+            final Announcement file = Announcement.of(whole(market.frame(TestBytes.mangled(bytes, random))));
             if (null != file && new Manifest().apply(file))
             {
                 takenCount++;
@@ -128,11 +128,11 @@ class AnnouncementLogTest
     @Test
     void shouldStopReadingAtFirstCorruption() throws IOException
     {
-        final Random random = Noise.random("log");
+        final Random random = TestBytes.random("log");
         final byte[] log = append("a", "b", "c");
         for (int i = 0; i < 3_000; i++)
         {
-            final byte[] damaged = Noise.mangled(log, random);
+            final byte[] damaged = TestBytes.mangled(log, random);
             final int mismatch = Arrays.mismatch(log, damaged);
             final List<String> names = new ArrayList<>();
             AnnouncementLog.read(new ByteArrayInputStream(damaged), (entry) -> names.add(Announcement.of(entry).name()));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.ServedContent;
+import io.belay.files.peer.TestBytes;
 import io.belay.journal.Sha256;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class CatchUpTest
 {
     private static final int QUEUE_LENGTH = DownloadConfig.DEFAULT.queueLength();
-    private static final byte[] BYTES = Noise.bytes(10);
+    private static final byte[] BYTES = TestBytes.bytes(10);
 
     private final FakeFileStore fileStore = new FakeFileStore();
     private final PullRig rig = new PullRig(fileStore);
@@ -56,14 +56,14 @@ class CatchUpTest
         assertFalse(downloader.isComplete());
         assertEquals("[ENQUEUED=11, PULLED=10, FAILED=1]", rig.counts());
 
-        rig.untilNextWalk();
+        rig.untilNextScan();
         rig.settle();
         assertEquals(2, downloader.count(DownloadCounter.FAILED));
         assertFalse(downloader.isComplete());
 
         rig.beta.files.put("late", BYTES);
         rig.until(downloader::isComplete);
-        assertArrayEquals(BYTES, fileStore.files.get("late").shown);
+        assertArrayEquals(BYTES, fileStore.files.get("late").committed);
     }
 
     @Test
@@ -74,7 +74,7 @@ class CatchUpTest
         final List<Long> waits = new ArrayList<>();
         for (int i = 0; i < 8; i++)
         {
-            waits.add(rig.untilNextWalk() / 1_000);
+            waits.add(rig.untilNextScan() / 1_000);
             rig.settle();
         }
 
@@ -114,7 +114,7 @@ class CatchUpTest
     {
         announce(0, 10);
         downloader.startScan();
-        rig.untilNextWalk();
+        rig.untilNextScan();
         assertTrue(downloader.isCaughtUp());
         assertFalse(downloader.isComplete());
         assertEquals(List.of(10L, 10L, 0L), walked());
@@ -130,7 +130,7 @@ class CatchUpTest
     void shouldReserveQueueSpaceForNewAnnouncementsDuringScan()
     {
         announce(0, 2_000);
-        rig.alpha.answersLeft = 0;
+        rig.alpha.responsesLeft = 0;
         downloader.startScan();
         rig.until(() -> 0 == rig.step());
         assertEquals(819, downloader.queueLength());
@@ -149,7 +149,7 @@ class CatchUpTest
         rig.following();
 
         assertEquals("[ENQUEUED=6, SKIPPED_DUP=6, PULLED=6]", rig.counts());
-        assertEquals(List.of(6, 0, 0), rig.asked());
+        assertEquals(List.of(6, 0, 0), rig.requestCounts());
     }
 
     @Test
@@ -159,7 +159,7 @@ class CatchUpTest
         rig.following();
         fileStore.remove(Announcement.removal("f3", ""));
 
-        assertEquals(300_000, rig.untilNextWalk());
+        assertEquals(300_000, rig.untilNextScan());
         rig.settle();
         assertEquals(List.of(20L, 11L, 9L), walked());
         assertEquals(11, downloader.count(DownloadCounter.PULLED));
@@ -171,7 +171,7 @@ class CatchUpTest
         final int count = 100_000;
         rig.alpha.source = (wanted) -> ServedContent.of(BYTES);
         rig.following();
-        final Sha256 sha256 = Noise.digest(BYTES);
+        final Sha256 sha256 = TestBytes.digest(BYTES);
         for (int i = 0; i < count; i++)
         {
             downloader.onAnnouncement(new Announcement(Integer.toString(i), BYTES.length, sha256, "alpha", false, 0));
@@ -186,6 +186,6 @@ class CatchUpTest
         rig.until(() -> downloader.isComplete() || downloader.queueLength() > QUEUE_LENGTH);
         assertTrue(downloader.count(DownloadCounter.DROPPED) > count / 2);
         assertEquals(count, downloader.count(DownloadCounter.PULLED));
-        assertEquals(count, fileStore.files.values().stream().filter((file) -> null != file.shown).count());
+        assertEquals(count, fileStore.files.values().stream().filter((file) -> null != file.committed).count());
     }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 import io.belay.files.cold.MemoryStore;
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.PeerDownload;
+import io.belay.files.peer.TestBytes;
 import io.belay.files.pull.PublishedFilesBackup.Status;
 import io.belay.files.store.RateLimiter;
 import io.belay.transport.Await;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ColdFilesTest
 {
     private static final long INTERVAL_NS = 60_000_000_000L;
-    private static final byte[] BYTES = Noise.bytes(20_000);
+    private static final byte[] BYTES = TestBytes.bytes(20_000);
     private static final Announcement FILE = PullRig.file("a", BYTES, "self");
     private static final String OBJECT = "announced/" + FILE.sha256().hex();
     private static final Status COMPLETE = new Status(true, 0, 0, "");
@@ -132,10 +132,10 @@ class ColdFilesTest
     void shouldNotUploadACorruptLocalCopyAndContinueWithTheOthers() throws IOException
     {
         add("a", BYTES, "self");
-        add("b", Noise.bytes(5), "self");
+        add("b", TestBytes.bytes(5), "self");
         final Path place = fileStore.pathOf("a");
         final FileTime stamp = Files.getLastModifiedTime(place);
-        Files.setLastModifiedTime(Files.write(place, Noise.spoilt(BYTES)), stamp);
+        Files.setLastModifiedTime(Files.write(place, TestBytes.corrupted(BYTES)), stamp);
         workAfter(0);
 
         assertEquals(PublishedFileObjects.namesOf(files.get(1).sha256()).subList(0, 1), store.written);
@@ -276,7 +276,7 @@ class ColdFilesTest
         final String lead = "'a' could not be downloaded: peer alpha does not have the file; cold tier: ";
         assertEquals(List.of(lead + "a store in memory does not have the file"), pullOnNewMachine(false).errorLog);
 
-        store.objects.put(OBJECT, Noise.spoilt(BYTES));
+        store.objects.put(OBJECT, TestBytes.corrupted(BYTES));
         assertEquals(List.of(lead + "object " + OBJECT + " in a store in memory is corrupt"), pullOnNewMachine(false).errorLog);
 
         store.failWhen(() -> true);

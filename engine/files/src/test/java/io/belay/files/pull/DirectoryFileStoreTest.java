@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.PeerDownload;
 import io.belay.files.peer.ServedContent;
+import io.belay.files.peer.TestBytes;
 import io.belay.files.store.RateLimiter;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Downloads from alpha's directory into a local one. */
 class DirectoryFileStoreTest
 {
-    private static final byte[] BYTES = Noise.bytes(100_000);
+    private static final byte[] BYTES = TestBytes.bytes(100_000);
     private static final String NAME = "rates/eur.csv";
     private static final Announcement FILE = PullRig.file(NAME, BYTES, "alpha");
 
@@ -115,7 +115,7 @@ class DirectoryFileStoreTest
     private long pullAPart() throws IOException
     {
         put(there.resolve(NAME), BYTES);
-        rig.alpha.answersLeft = 3;
+        rig.alpha.responsesLeft = 3;
         rig.downloader.onAnnouncement(FILE);
         rig.until(() -> 0 == rig.step());
         stop();
@@ -154,7 +154,7 @@ class DirectoryFileStoreTest
         assertThrows(NoSuchFileException.class, () -> origin.open(FILE.requestedContent()), "it was never announced there");
         pull();
         fileStore.open(FILE.requestedContent()).close();
-        for (final byte[] other : List.of(new byte[5], Noise.spoilt(BYTES)))
+        for (final byte[] other : List.of(new byte[5], TestBytes.corrupted(BYTES)))
         {
             assertThrows(NoSuchFileException.class, () -> fileStore.open(PullRig.file(NAME, other, "").requestedContent()));
         }
@@ -219,7 +219,7 @@ class DirectoryFileStoreTest
         assertFailed(here.resolve("rates").toString());
 
         Files.delete(here.resolve("rates"));
-        rig.alpha.listens(false); // The whole file has been received.
+        rig.alpha.setConnected(false); // The whole file has been received.
         rig.following();
         assertHere();
     }
@@ -228,7 +228,7 @@ class DirectoryFileStoreTest
     void shouldKeepPreviousVersionWhileOriginIsCorrupt() throws IOException
     {
         put(here.resolve(NAME), new byte[7]);
-        put(there.resolve(NAME), Noise.spoilt(BYTES));
+        put(there.resolve(NAME), TestBytes.corrupted(BYTES));
         announce(FILE);
 
         assertFailed("does not match the expected SHA-256");
@@ -240,7 +240,7 @@ class DirectoryFileStoreTest
     void shouldDownloadLocallyModifiedFileAgain() throws IOException
     {
         pull();
-        put(here.resolve(NAME), Noise.spoilt(BYTES));
+        put(here.resolve(NAME), TestBytes.corrupted(BYTES));
         assertFalse(fileStore.has(FILE));
 
         rig.following();
@@ -255,7 +255,7 @@ class DirectoryFileStoreTest
         assertEquals(true, fileStore.verify(FILE));
 
         final FileTime stamp = Files.getLastModifiedTime(here.resolve(NAME));
-        Files.setLastModifiedTime(put(here.resolve(NAME), Noise.spoilt(BYTES)), stamp);
+        Files.setLastModifiedTime(put(here.resolve(NAME), TestBytes.corrupted(BYTES)), stamp);
         assertTrue(fileStore.has(FILE));
         assertEquals(false, fileStore.verify(FILE));
 
@@ -267,7 +267,7 @@ class DirectoryFileStoreTest
     void shouldRestartDownloadWhenPartialFileIsCorrupt() throws IOException
     {
         pullAPart();
-        put(parts().get(0), Noise.spoilt(Files.readAllBytes(parts().get(0))));
+        put(parts().get(0), TestBytes.corrupted(Files.readAllBytes(parts().get(0))));
         start(FILE);
 
         assertEquals("[ENQUEUED=1, PULLED=1, CHECKSUM_MISMATCH=1]", rig.counts());
@@ -300,8 +300,8 @@ class DirectoryFileStoreTest
     @Test
     void shouldReplaceAVersionOfTheSameLengthAndMillisecond() throws IOException
     {
-        put(there.resolve(NAME), Noise.spoilt(BYTES));
-        announce(PullRig.file(NAME, Noise.spoilt(BYTES), "alpha"));
+        put(there.resolve(NAME), TestBytes.corrupted(BYTES));
+        announce(PullRig.file(NAME, TestBytes.corrupted(BYTES), "alpha"));
         pull();
 
         assertEquals("[ENQUEUED=2, PULLED=2]", rig.counts());
@@ -316,7 +316,7 @@ class DirectoryFileStoreTest
         announce(PullRig.file("empty", new byte[0], "alpha"));
 
         assertEquals(0, Files.size(here.resolve("empty")));
-        assertEquals(List.of(0, 0, 0), rig.asked());
+        assertEquals(List.of(0, 0, 0), rig.requestCounts());
         assertTrue(fileStore.has(FILE));
         assertHere();
     }
@@ -355,7 +355,7 @@ class DirectoryFileStoreTest
     void shouldKeepAPrivateFilePrivateDuringItsTransferAndResumeAReadOnlyPart() throws IOException
     {
         put(there.resolve(NAME), BYTES);
-        rig.alpha.answersLeft = 3;
+        rig.alpha.responsesLeft = 3;
         rig.downloader.onAnnouncement(withMode("400", 0));
         rig.until(() -> 0 == rig.step());
         stop();

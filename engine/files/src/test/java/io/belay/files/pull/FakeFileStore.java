@@ -11,7 +11,7 @@ import io.belay.files.peer.PeerDownload;
 /** Keeps the last version of each name in memory. */
 final class FakeFileStore implements LocalFileStore
 {
-    /** Bytes that lie here, not yet compared. */
+    /** Local files that have not yet been compared with their announcements. */
     final Map<String, MemoryFile> candidates = new HashMap<>();
     final Map<String, MemoryFile> files = new HashMap<>();
     boolean isReadOnly;
@@ -20,7 +20,7 @@ final class FakeFileStore implements LocalFileStore
     @Override
     public boolean has(final Announcement file)
     {
-        return file.equals(versions.get(file.name())) && null != target(file).shown;
+        return file.equals(versions.get(file.name())) && null != target(file).committed;
     }
 
     @Override

@@ -13,14 +13,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.files.peer.MemoryFile;
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.ServedContent;
+import io.belay.files.peer.TestBytes;
 import org.junit.jupiter.api.Test;
 
 /** Files that are announced while the downloader is running. */
 class FileDownloaderTest
 {
-    private static final byte[] BYTES = Noise.bytes(30_000);
+    private static final byte[] BYTES = TestBytes.bytes(30_000);
 
     private final FakeFileStore fileStore = new FakeFileStore();
     private final PullRig rig = new PullRig(fileStore).following();
@@ -28,12 +28,12 @@ class FileDownloaderTest
 
     private void assertHere()
     {
-        assertArrayEquals(BYTES, fileStore.files.get("a").shown);
+        assertArrayEquals(BYTES, fileStore.files.get("a").committed);
         assertTrue(downloader.isComplete());
         assertEquals(List.of(), rig.errorLog);
     }
 
-    private MemoryFile lyingHere(final Announcement file, final byte[] bytes)
+    private MemoryFile addCandidate(final Announcement file, final byte[] bytes)
     {
         final MemoryFile here = new MemoryFile(file.requestedContent());
         here.part.writeBytes(bytes);
@@ -60,7 +60,7 @@ class FileDownloaderTest
         rig.announce("a", BYTES);
 
         assertEquals(500 + 1_000, rig.settle());
-        assertEquals(List.of(3, 3, 3), rig.asked());
+        assertEquals(List.of(3, 3, 3), rig.requestCounts());
         assertEquals("[ENQUEUED=1, FAILED=1]", rig.counts());
         assertEquals(List.of("'a' could not be downloaded: peer alpha does not have the file"), rig.errorLog);
         assertEquals(0, fileStore.files.get("a").length());
@@ -73,10 +73,10 @@ class FileDownloaderTest
             .following();
         small.announce("a", BYTES);
         assertEquals(2_000 + 4_000 + 8_000, small.settle());
-        assertEquals(List.of(4, 4, 4), small.asked());
+        assertEquals(List.of(4, 4, 4), small.requestCounts());
 
         small.downloader.onAnnouncement(Announcement.removal("a", ""));
-        small.alpha.answersLeft = 0;
+        small.alpha.responsesLeft = 0;
         small.announce("b", BYTES, small.alpha, small.beta);
         small.announce("c", BYTES, small.alpha, small.beta);
         assertEquals(1, small.downloader.count(DownloadCounter.DROPPED));
@@ -88,7 +88,7 @@ class FileDownloaderTest
     @Test
     void shouldCountAFileAsFailedWhenNoPeerListens()
     {
-        Stream.of(rig.alpha, rig.beta, rig.gamma).forEach((peer) -> peer.listens(false));
+        Stream.of(rig.alpha, rig.beta, rig.gamma).forEach((peer) -> peer.setConnected(false));
         rig.announce("a", BYTES, rig.alpha);
         rig.settle();
 
@@ -113,10 +113,10 @@ class FileDownloaderTest
     void shouldNotTryOtherPeersInAttemptWithDigestMismatch()
     {
         rig.announce("a", BYTES, rig.beta);
-        rig.alpha.files.put("a", Noise.spoilt(BYTES));
+        rig.alpha.files.put("a", TestBytes.corrupted(BYTES));
 
         assertEquals(500, rig.settle());
-        assertEquals(List.of(1, 1, 0), rig.asked()); // The second attempt tries the corrupt origin last.
+        assertEquals(List.of(1, 1, 0), rig.requestCounts()); // The second attempt tries the corrupt origin last.
         assertEquals("[ENQUEUED=1, PULLED=1, CHECKSUM_MISMATCH=1]", rig.counts());
         assertEquals(1, fileStore.files.get("a").dropCount);
         assertHere();
@@ -126,11 +126,11 @@ class FileDownloaderTest
     void shouldExposeNothingWhenOnlyCopyIsCorrupt()
     {
         rig.announce("a", BYTES);
-        rig.alpha.files.put("a", Noise.spoilt(BYTES));
+        rig.alpha.files.put("a", TestBytes.corrupted(BYTES));
         rig.settle();
 
         assertEquals("[ENQUEUED=1, FAILED=1, CHECKSUM_MISMATCH=3]", rig.counts());
-        assertNull(fileStore.files.get("a").shown);
+        assertNull(fileStore.files.get("a").committed);
     }
 
     @Test
@@ -140,7 +140,7 @@ class FileDownloaderTest
         rig.alpha.source = (wanted) -> ServedContent.of(1 == rig.alpha.opened.size() ? new byte[99] : BYTES);
 
         assertEquals(0, rig.settle());
-        assertEquals(List.of(2, 0, 0), rig.asked());
+        assertEquals(List.of(2, 0, 0), rig.requestCounts());
         assertEquals("[ENQUEUED=1, PULLED=1, BAD_OFFSET_SERVER=1]", rig.counts());
         assertHere();
     }
@@ -152,14 +152,14 @@ class FileDownloaderTest
         rig.announce("a", BYTES, rig.gamma);
 
         assertEquals(0, rig.settle());
-        assertEquals(List.of(1, 1, 1), rig.asked());
+        assertEquals(List.of(1, 1, 1), rig.requestCounts());
         assertHere();
     }
 
     @Test
     void shouldResumeAtNextPeerAfterTimeout()
     {
-        rig.alpha.answersLeft = 2;
+        rig.alpha.responsesLeft = 2;
         rig.announce("a", BYTES, rig.alpha, rig.beta);
 
         assertEquals(20_000, rig.settle());
@@ -172,10 +172,10 @@ class FileDownloaderTest
     void shouldResolvePeersOnEachAttemptAndResumePartialFile()
     {
         rig.peers.retainAll(List.of(rig.alpha.peer));
-        rig.alpha.answersLeft = 1;
+        rig.alpha.responsesLeft = 1;
         rig.announce("a", BYTES, rig.alpha, rig.beta);
         rig.until(() -> rig.alpha.sentBytes > 0 && 0 == rig.step());
-        rig.alpha.listens(false);
+        rig.alpha.setConnected(false);
         rig.peers.add(rig.beta.peer);
 
         rig.settle();
@@ -190,7 +190,7 @@ class FileDownloaderTest
         downloader.onAnnouncement(PullRig.file("a", BYTES, "gamma"));
 
         assertEquals(0, rig.settle());
-        assertEquals(List.of(0, 0, 1), rig.asked());
+        assertEquals(List.of(0, 0, 1), rig.requestCounts());
         assertEquals("[ENQUEUED=1, PULLED=1]", rig.counts());
         assertHere();
     }
@@ -199,21 +199,21 @@ class FileDownloaderTest
     void shouldNotDownloadLocallyAddedOrPresentFile()
     {
         final Announcement own = PullRig.file("own", BYTES, "self");
-        lyingHere(own, BYTES);
+        addCandidate(own, BYTES);
         downloader.onAnnouncement(own);
-        lyingHere(rig.announce("a", BYTES), BYTES);
+        addCandidate(rig.announce("a", BYTES), BYTES);
         rig.settle();
         downloader.onAnnouncement(own);
 
         assertEquals("[ENQUEUED=2, SKIPPED_SELF=1, SKIPPED_LOCAL=2]", rig.counts());
-        assertEquals(List.of(0, 0, 0), rig.asked());
+        assertEquals(List.of(0, 0, 0), rig.requestCounts());
         assertHere();
     }
 
     @Test
     void shouldDownloadFileThatIsPresentButUnreadable()
     {
-        lyingHere(rig.announce("a", BYTES, rig.alpha), BYTES).isBroken = true;
+        addCandidate(rig.announce("a", BYTES, rig.alpha), BYTES).isBroken = true;
         rig.settle();
 
         assertHere();
@@ -226,15 +226,15 @@ class FileDownloaderTest
         rig.settle();
 
         assertEquals("[ENQUEUED=1, SKIPPED_DUP=49, PULLED=1]", rig.counts());
-        assertEquals(List.of(1, 0, 0), rig.asked());
+        assertEquals(List.of(1, 0, 0), rig.requestCounts());
     }
 
     @Test
     void shouldDownloadLatestVersionOfFileUpdatedWhileQueuedOrActive()
     {
-        rig.announce("a", Noise.bytes(500_000), rig.alpha);
+        rig.announce("a", TestBytes.bytes(500_000), rig.alpha);
         rig.until(() -> rig.alpha.sentBytes > 0);
-        rig.announce("a", Noise.spoilt(BYTES), rig.alpha);
+        rig.announce("a", TestBytes.corrupted(BYTES), rig.alpha);
         rig.announce("a", BYTES, rig.alpha);
         rig.settle();
 
@@ -260,14 +260,14 @@ class FileDownloaderTest
     @Test
     void shouldStopTryingPeersAndKeepPartialFileOnClose()
     {
-        rig.alpha.answersLeft = 1;
+        rig.alpha.responsesLeft = 1;
         rig.announce("a", BYTES, rig.alpha, rig.beta);
         rig.until(() -> rig.alpha.sentBytes > 0 && 0 == rig.step());
         downloader.close();
         downloader.close();
-        rig.untilNextWalk();
+        rig.untilNextScan();
 
-        assertEquals(List.of(1, 0, 0), rig.asked());
+        assertEquals(List.of(1, 0, 0), rig.requestCounts());
         assertEquals(rig.alpha.sentBytes, fileStore.files.get("a").length());
     }
 }

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.ServedContent;
+import io.belay.files.peer.TestBytes;
 import io.belay.files.store.RateLimiter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,7 +80,8 @@ class FileStagerTest
     {
         final FileTime time = Files.getLastModifiedTime(source);
 
-        assertRefused(() -> Files.setLastModifiedTime(Files.write(source, Noise.bytes(LENGTH), StandardOpenOption.WRITE), time));
+        assertRefused(() ->
+            Files.setLastModifiedTime(Files.write(source, TestBytes.bytes(LENGTH), StandardOpenOption.WRITE), time));
     }
 
     @Test
@@ -126,7 +127,7 @@ class FileStagerTest
         final List<FileStager.Source> batch = new ArrayList<>();
         for (int i = 0; i < 100; i++)
         {
-            batch.add(new FileStager.Source("f" + i, Files.write(root.resolve("f" + i), Noise.bytes(i)), i));
+            batch.add(new FileStager.Source("f" + i, Files.write(root.resolve("f" + i), TestBytes.bytes(i)), i));
         }
 
         final List<String> progress = new ArrayList<>();

@@ -9,11 +9,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.belay.files.peer.FakePeer;
-import io.belay.files.peer.Noise;
 import io.belay.files.peer.Peer;
+import io.belay.files.peer.TestBytes;
 import io.belay.journal.tools.WalEntries;
 
-/** The puller of node "self", its peers alpha, beta and gamma, and their clock. */
+/** The downloader of node "self", its peers alpha, beta and gamma, and a simulated clock. */
 final class PullRig
 {
     final FakePeer alpha = new FakePeer("alpha");
@@ -22,9 +22,9 @@ final class PullRig
     final List<Peer> peers = new ArrayList<>(List.of(alpha.peer, beta.peer, gamma.peer));
     final List<String> errorLog = new ArrayList<>();
     final FileDownloader downloader;
-    /** It overflows within each test, as that of a machine may. */
+    /** Starts just before overflow, because a monotonic clock may have any origin. */
     private long nowNs = Long.MAX_VALUE - TimeUnit.MILLISECONDS.toNanos(200);
-    private long askerCount;
+    private long lastRequesterId;
 
     PullRig(final LocalFileStore fileStore)
     {
@@ -34,16 +34,16 @@ final class PullRig
     PullRig(final LocalFileStore fileStore, final DownloadConfig config, final FileDownloader.Fallback fallback)
     {
         downloader = new FileDownloader(
-            new Manifest(), fileStore, "self", new FileDownloader.Sources(config, () -> peers, fallback), () -> ++askerCount,
+            new Manifest(), fileStore, "self", new FileDownloader.Sources(config, () -> peers, fallback), () -> ++lastRequesterId,
             errorLog::add);
     }
 
     static Announcement file(final String name, final byte[] bytes, final String origin)
     {
-        return new Announcement(name, bytes.length, Noise.digest(bytes), origin, false, WalEntries.START_MS);
+        return new Announcement(name, bytes.length, TestBytes.digest(bytes), origin, false, WalEntries.START_MS);
     }
 
-    /** There was nothing to catch up with. */
+    /** Completes the initial scan, so that the downloader only has to follow new announcements. */
     PullRig following()
     {
         downloader.startScan();
@@ -62,19 +62,19 @@ final class PullRig
         return file;
     }
 
-    /** One duty cycle of each. */
+    /** Runs one duty cycle of the downloader and of each peer. */
     int step()
     {
         return downloader.doWork(nowNs) + alpha.serve(nowNs) + beta.serve(nowNs) + gamma.serve(nowNs);
     }
 
-    /** Answers how many milliseconds that took; they pass only while nothing happens. */
+    /** Runs until the condition holds, and returns the elapsed milliseconds. The clock advances only when there is no work. */
     long until(final BooleanSupplier condition)
     {
         final long startNs = nowNs;
         for (int steps = 0; !condition.getAsBoolean(); steps++)
         {
-            assertTrue(steps < 1_000_000, "it never comes to that");
+            assertTrue(steps < 1_000_000, "the condition never became true");
             nowNs += 0 == step() ? TimeUnit.MILLISECONDS.toNanos(100) : 0;
         }
 
@@ -86,14 +86,14 @@ final class PullRig
         return until(downloader::isIdle);
     }
 
-    long untilNextWalk()
+    long untilNextScan()
     {
         final long count = downloader.scanCount();
 
         return until(() -> downloader.scanCount() > count);
     }
 
-    /** Those that are not 0, but for a walk's own. */
+    /** Lists the non-zero counters, except the CATCHUP counters. */
     String counts()
     {
         return Stream.of(DownloadCounter.values())
@@ -101,8 +101,8 @@ final class PullRig
             .map((each) -> each + "=" + downloader.count(each)).toList().toString();
     }
 
-    /** How often alpha, beta and gamma were asked. */
-    List<Integer> asked()
+    /** Returns how many files alpha, beta and gamma have each tried to open. */
+    List<Integer> requestCounts()
     {
         return List.of(alpha.opened.size(), beta.opened.size(), gamma.opened.size());
     }

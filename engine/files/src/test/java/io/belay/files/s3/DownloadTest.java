@@ -132,7 +132,7 @@ class DownloadTest extends FaultRig
             call.send(OK + "Content-Length: 15\r\n\r\n");
             for (int i = 0; i < 15; i++)
             {
-                pace(SHORT_STALL_MS / 10);
+                delay(SHORT_STALL_MS / 10);
                 call.send("x");
             }
         });

@@ -37,7 +37,7 @@ final class FakeAws implements AutoCloseable
     }
 
     final List<Request> requests = new CopyOnWriteArrayList<>();
-    /** Of the credentials that STS issues. */
+    /** The lifetime of the issued credentials. */
     volatile long lifetimeSeconds = 3600;
 
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
@@ -69,7 +69,7 @@ final class FakeAws implements AutoCloseable
         return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
     }
 
-    /** Points every service here, and has no credentials. */
+    /** Returns environment variables that direct every service to this server. They include no credentials. */
     Map<String, String> environment()
     {
         return new HashMap<>(Map.of("AWS_ENDPOINT_URL", endpoint(), "AWS_EC2_METADATA_SERVICE_ENDPOINT", endpoint()));
@@ -80,7 +80,7 @@ final class FakeAws implements AutoCloseable
         failures.add(new Failure(service, status, code));
     }
 
-    /** Each request as {@code service:signer}. */
+    /** Lists the requests as {@code service:signer}. */
     List<String> signers()
     {
         return requests.stream().map((request) -> request.service() + ':' + request.signer()).toList();

@@ -31,7 +31,7 @@ import io.belay.transport.Await;
 /** A store whose requests go through a {@link FaultyProxy} to an empty bucket. */
 abstract class FaultRig
 {
-    /** The least that S3 takes. */
+    /** The smallest part size that S3 accepts. */
     static final int PART_BYTES = 5 << 20;
     static final long SHORT_STALL_MS = 1000;
 
@@ -89,7 +89,7 @@ abstract class FaultRig
         return bytes;
     }
 
-    /** The object "a". */
+    /** Writes the object "a", and returns its content. */
     byte[] written(final int length) throws IOException
     {
         final byte[] bytes = bytes(length);
@@ -111,31 +111,31 @@ abstract class FaultRig
         return read(0, SegmentStore.TO_THE_END);
     }
 
-    static void assertRefused(final String words, final Executable call)
+    static void assertRefused(final String expectedMessage, final Executable call)
     {
-        assertFails(AccessRefusedException.class, words, call);
+        assertFails(AccessRefusedException.class, expectedMessage, call);
     }
 
-    static void assertUnavailable(final String words, final Executable call)
+    static void assertUnavailable(final String expectedMessage, final Executable call)
     {
-        assertFails(StoreUnavailableException.class, words, call);
+        assertFails(StoreUnavailableException.class, expectedMessage, call);
     }
 
-    static void assertFails(final String words, final Executable call)
+    static void assertFails(final String expectedMessage, final Executable call)
     {
-        assertFails(IOException.class, words, call);
+        assertFails(IOException.class, expectedMessage, call);
     }
 
-    private static void assertFails(final Class<? extends IOException> type, final String words, final Executable call)
+    private static void assertFails(final Class<? extends IOException> type, final String expectedMessage, final Executable call)
     {
         final IOException failure = assertThrows(IOException.class, call);
 
         assertEquals(type, failure.getClass(), failure::getMessage);
-        assertTrue(failure.getMessage().contains(words), failure.getMessage());
+        assertTrue(failure.getMessage().contains(expectedMessage), failure.getMessage());
         assertFalse(failure.getMessage().contains(S3Proxy.ID) || failure.getMessage().contains(S3Proxy.SECRET));
     }
 
-    /** Interrupts the call when the proxy has seen so many such requests. */
+    /** Interrupts the call once the proxy has seen {@code count} matching requests, and asserts that the call ends promptly. */
     void assertInterrupted(final String line, final int count, final Executable call) throws Exception
     {
         final FutureTask<Boolean> task = new FutureTask<>(() ->
@@ -146,14 +146,14 @@ abstract class FaultRig
         });
         final Thread thread = new Thread(task);
         thread.start();
-        Await.until("it waits", () -> proxy.heads(line).size() >= count);
+        Await.until("the proxy has seen the requests", () -> proxy.heads(line).size() >= count);
         thread.interrupt();
 
         assertTrue(task.get(Limits.DEFAULT.stallMs() / 2, TimeUnit.MILLISECONDS));
     }
 
-    /** Makes a link slow. */
-    static void pace(final long ms)
+    /** Waits, to imitate a slow link. */
+    static void delay(final long ms)
     {
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
         Await.until("time has passed", () -> System.nanoTime() - endNs > 0);

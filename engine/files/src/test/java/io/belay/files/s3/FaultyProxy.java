@@ -21,12 +21,12 @@ import java.util.regex.Pattern;
 
 import io.belay.transport.Await;
 
-/** Stands on loopback before a server, and does to the next requests what a test has planned. One request a connection. */
+/** An HTTP proxy on loopback that injects planned faults. It serves one request per connection. */
 final class FaultyProxy implements AutoCloseable
 {
     static final Fault PASS = (call) -> call.send(call.forward());
     static final Fault HANG_UP = Call::body;
-    static final Fault LOSE_ANSWER = Call::forward;
+    static final Fault LOSE_RESPONSE = Call::forward;
     static final Fault SILENCE = Call::hang;
 
     private static final Pattern LENGTH = Pattern.compile("(?i)\r\ncontent-length: (\\d+)");
@@ -40,7 +40,7 @@ final class FaultyProxy implements AutoCloseable
     @FunctionalInterface
     interface Fault
     {
-        void play(Call call) throws IOException;
+        void inject(Call call) throws IOException;
     }
 
     private record Planned(Pattern line, Fault fault)
@@ -70,18 +70,18 @@ final class FaultyProxy implements AutoCloseable
         return answer(status, "", "<Error><Code>" + code + "</Code></Error>");
     }
 
-    /** Passes on the head of the answer, and so many bytes of its body. */
+    /** Forwards the response's headers and the first bytes of its body, and then injects another fault. */
     static Fault cut(final int bodyBytes, final Fault then)
     {
         return (call) ->
         {
             final String answer = call.forward();
             call.send(answer.substring(0, answer.indexOf("\r\n\r\n") + 4 + bodyBytes));
-            then.play(call);
+            then.inject(call);
         };
     }
 
-    /** For the next requests whose first line has the pattern in it, one each. */
+    /** Queues one fault for each of the next requests whose request line contains the pattern. */
     void plan(final String line, final Fault... faults)
     {
         for (final Fault fault : faults)
@@ -90,10 +90,10 @@ final class FaultyProxy implements AutoCloseable
         }
     }
 
-    /** Of the requests so far whose first line has the pattern in it. */
+    /** Returns the headers of all requests so far whose request line contains the pattern. */
     List<String> heads(final String line)
     {
-        return heads.stream().filter((head) -> isLike(head, Pattern.compile(line))).toList();
+        return heads.stream().filter((head) -> matchesRequestLine(head, Pattern.compile(line))).toList();
     }
 
     String endpoint()
@@ -101,7 +101,7 @@ final class FaultyProxy implements AutoCloseable
         return "http://" + server.getHost() + ':' + listener.getLocalPort();
     }
 
-    private static boolean isLike(final String head, final Pattern line)
+    private static boolean matchesRequestLine(final String head, final Pattern line)
     {
         return line.matcher(head.substring(0, head.indexOf('\r'))).find();
     }
@@ -126,7 +126,7 @@ final class FaultyProxy implements AutoCloseable
         }
         catch (final IOException ignore)
         {
-            // Closed.
+            // The proxy was closed.
         }
     }
 
@@ -135,11 +135,11 @@ final class FaultyProxy implements AutoCloseable
         try (socket)
         {
             final Call call = new Call(socket);
-            faultFor(call.head).play(call);
+            faultFor(call.head).inject(call);
         }
         catch (final IOException ignore)
         {
-            // The client has given up.
+            // The client has closed the connection.
         }
     }
 
@@ -147,7 +147,7 @@ final class FaultyProxy implements AutoCloseable
     {
         heads.add(head);
 
-        return !plan.isEmpty() && isLike(head, plan.element().line()) ? plan.remove().fault() : PASS;
+        return !plan.isEmpty() && matchesRequestLine(head, plan.element().line()) ? plan.remove().fault() : PASS;
     }
 
     @Override
@@ -160,7 +160,7 @@ final class FaultyProxy implements AutoCloseable
         }
     }
 
-    /** One request, whose bytes are characters. */
+    /** One request. Strings hold one byte per character. */
     final class Call
     {
         String head = "";
@@ -189,7 +189,7 @@ final class FaultyProxy implements AutoCloseable
             leftBytes = length.find() ? Integer.parseInt(length.group(1)) : 0;
         }
 
-        /** Reads some of the body, and answers whether there is more. */
+        /** Reads part of the body, and returns whether more remains. */
         boolean take(final int bytes) throws IOException
         {
             final int count = Math.min(bytes, leftBytes);

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import io.belay.transport.Await;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A real S3 server for tests: s3proxy as a process on loopback, with its objects on disk. It takes signed requests only. */
+/** A real S3 server: an s3proxy process on loopback that stores its objects on disk and accepts only signed requests. */
 public final class S3Proxy implements AutoCloseable
 {
     static final String ID = "id-of-the-tests";
@@ -38,10 +38,7 @@ public final class S3Proxy implements AutoCloseable
         Runtime.getRuntime().addShutdownHook(reaper);
     }
 
-    /**
-     * @param directory for its objects, settings and log.
-     * @return when it listens.
-     */
+    /** Starts the server, and waits until it listens. The directory receives its objects, settings and log. */
     public static S3Proxy start(final Path directory)
     {
         try
@@ -83,7 +80,7 @@ public final class S3Proxy implements AutoCloseable
         return file;
     }
 
-    /** Maven puts it beside the test classes of this module, and so beside their jar. */
+    /** Finds the s3proxy jar, which Maven copies into this module's build directory. */
     private static Path jar() throws IOException
     {
         final Path classes = Path.of(URI.create(S3Proxy.class.getProtectionDomain().getCodeSource().getLocation().toString()));
@@ -103,7 +100,7 @@ public final class S3Proxy implements AutoCloseable
         final Matcher line = LISTENING.matcher(text(log));
         if (!line.find())
         {
-            throw new IllegalStateException("s3proxy has ended: " + text(log));
+            throw new IllegalStateException("s3proxy has exited: " + text(log));
         }
 
         endpoint = URI.create("http://" + line.group(1));
@@ -126,7 +123,7 @@ public final class S3Proxy implements AutoCloseable
         return endpoint;
     }
 
-    /** With the keys and the endpoint. */
+    /** Returns environment variables with the server's endpoint and credentials. */
     public Map<String, String> environment()
     {
         return Map.of(
@@ -135,7 +132,7 @@ public final class S3Proxy implements AutoCloseable
             "AWS_EC2_METADATA_DISABLED", "true", "no_proxy", "*");
     }
 
-    /** The s3:// url of an empty bucket. */
+    /** Creates an empty bucket, and returns its s3:// URL. */
     public String newBucket()
     {
         final String url = "s3://bucket-" + buckets.incrementAndGet();
@@ -147,7 +144,7 @@ public final class S3Proxy implements AutoCloseable
         return url;
     }
 
-    /** For what a store does not do. */
+    /** Returns an SDK client, for operations that {@link S3Store} does not offer. */
     S3Client client()
     {
         final S3Config config = S3Config.of("s3://any", Map.of(), environment(), Limits.DEFAULT);

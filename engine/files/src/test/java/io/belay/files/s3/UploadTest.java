@@ -1,6 +1,6 @@
 package io.belay.files.s3;
 
-import static io.belay.files.s3.FaultyProxy.LOSE_ANSWER;
+import static io.belay.files.s3.FaultyProxy.LOSE_RESPONSE;
 import static io.belay.files.s3.FaultyProxy.PASS;
 import static io.belay.files.s3.FaultyProxy.SILENCE;
 import static io.belay.files.s3.FaultyProxy.answer;
@@ -141,7 +141,7 @@ class UploadTest extends FaultRig
         proxy.plan(PART, SILENCE);
 
         assertInterrupted(PART, 1, () -> written(LARGE));
-        Await.until("it is aborted", () -> 1 == proxy.heads(ABORT).size());
+        Await.until("the upload is aborted", () -> 1 == proxy.heads(ABORT).size());
     }
 
     @Test
@@ -150,7 +150,7 @@ class UploadTest extends FaultRig
         for (final int length : List.of(1000, 1_000_000, LARGE))
         {
             store.delete("a");
-            proxy.plan(LARGE == length ? COMPLETE : "PUT", LOSE_ANSWER);
+            proxy.plan(LARGE == length ? COMPLETE : "PUT", LOSE_RESPONSE);
             final boolean isWritten = store.write("a", Content.of(bytes(length)));
 
             // A server may also report success for an upload that it has already completed.
@@ -162,7 +162,7 @@ class UploadTest extends FaultRig
     @Test
     void shouldLookForTheObjectWhenItsUploadIsGone() throws IOException
     {
-        proxy.plan(COMPLETE, LOSE_ANSWER, error(404, "NoSuchUpload"));
+        proxy.plan(COMPLETE, LOSE_RESPONSE, error(404, "NoSuchUpload"));
 
         assertFalse(store.write("a", Content.of(bytes(LARGE))));
         assertArrayEquals(bytes(LARGE), read());
@@ -224,10 +224,10 @@ class UploadTest extends FaultRig
             for (int i = 0; i < 15; i++)
             {
                 call.take(2 << 20);
-                pace(SHORT_STALL_MS / 10);
+                delay(SHORT_STALL_MS / 10);
             }
 
-            answer(200, "", "").play(call);
+            answer(200, "", "").inject(call);
         });
 
         written(40 << 20);

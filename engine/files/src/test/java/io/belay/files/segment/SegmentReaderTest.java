@@ -25,19 +25,19 @@ class SegmentReaderTest
 {
     private static final long SEED = Long.getLong("belay.test.seed", 1);
 
-    private final Random dice = new Random(SEED);
+    private final Random random = new Random(SEED);
     private final MemoryStore store = new MemoryStore();
     private final MarketHistoryFixture marketHistoryFixture = MarketHistoryFixture.of(20);
-    private final List<DirectBuffer> handed = new ArrayList<>();
+    private final List<DirectBuffer> delivered = new ArrayList<>();
 
     private void read(final ObjectName name) throws IOException
     {
-        handed.clear();
+        delivered.clear();
         try (SegmentReader reader = new SegmentReader(store, name))
         {
             for (DirectBuffer entry = reader.next(); null != entry; entry = reader.next())
             {
-                handed.add(MarketHistoryFixture.copyOf(entry, 0, entry.capacity()));
+                delivered.add(MarketHistoryFixture.copyOf(entry, 0, entry.capacity()));
             }
         }
     }
@@ -91,7 +91,7 @@ class SegmentReaderTest
         final ObjectName name = marketHistoryFixture.upTo(19).frame(new byte[]{2}).put(store, 1, 20);
 
         assertDamaged(name, ByteBuffer.wrap(bytesOf(name)).put(head.encode()).array(), "SHA-256");
-        assertEquals(List.of(), handed);
+        assertEquals(List.of(), delivered);
     }
 
     @Test
@@ -121,21 +121,21 @@ class SegmentReaderTest
         for (int i = 0; i < 5_000; i++)
         {
             final byte[] bytes = whole.clone();
-            for (int count = dice.nextInt(3); count >= 0; count--)
+            for (int count = random.nextInt(3); count >= 0; count--)
             {
-                bytes[dice.nextInt(bytes.length)] ^= (byte)(1 + dice.nextInt(255));
+                bytes[random.nextInt(bytes.length)] ^= (byte)(1 + random.nextInt(255));
             }
 
             store.objects.put(name.toString(), bytes);
             try
             {
                 read(name);
-                assertEquals(marketHistoryFixture.entries(1, 20), handed, "seed " + SEED);
+                assertEquals(marketHistoryFixture.entries(1, 20), delivered, "seed " + SEED);
             }
             catch (final IOException ex)
             {
                 refused++;
-                assertEquals(List.of(), handed, "seed " + SEED);
+                assertEquals(List.of(), delivered, "seed " + SEED);
             }
         }
 
@@ -148,13 +148,13 @@ class SegmentReaderTest
         for (final int length : new int[]{0, 200_000, 100_000, 250_000, 1 << 20, 1 << 20})
         {
             final byte[] bytes = new byte[length];
-            dice.nextBytes(bytes);
+            random.nextBytes(bytes);
             marketHistoryFixture.frame(bytes);
         }
 
         final ObjectName name = marketHistoryFixture.put(store, 2, marketHistoryFixture.last());
         read(name);
-        assertEquals(marketHistoryFixture.entries(2, marketHistoryFixture.last()), handed, "seed " + SEED);
+        assertEquals(marketHistoryFixture.entries(2, marketHistoryFixture.last()), delivered, "seed " + SEED);
         assertArrayEquals(Arrays.copyOfRange(bytesOf(name), 400_000, bytesOf(name).length),
             marketHistoryFixture.pack(2, marketHistoryFixture.last()).open(400_000).readAllBytes());
     }

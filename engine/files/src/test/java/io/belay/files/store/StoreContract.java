@@ -17,12 +17,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What each store that can be written does. */
+/** The tests that every writable {@link SegmentStore} must pass. */
 public abstract class StoreContract
 {
     protected SegmentStore store;
 
-    /** An empty one. */
+    /** Creates an empty store. */
     protected abstract SegmentStore newStore() throws IOException;
 
     @BeforeEach

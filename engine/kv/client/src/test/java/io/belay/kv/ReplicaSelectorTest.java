@@ -39,7 +39,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
 
     private final MemoryStreams streams = new MemoryStreams();
     private final Map<String, FakeReplica> places = new TreeMap<>();
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private final FakeReplica alpha = new FakeReplica("alpha", "alpha");
     private final FakeReplica beta = new FakeReplica("beta", "beta");
     private ReplicaSelector replicaSelector = new ReplicaSelector("store 'stock'", null, List.of(), this, 7);
@@ -118,31 +118,31 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
     @Override
     public void onAnswer(final KvAnswerDecoder answer, final long timeNs)
     {
-        heard.add("answer " + answer.ticket());
+        received.add("answer " + answer.ticket());
     }
 
     @Override
     public void onResult(final KvResultDecoder result, final long timeNs)
     {
-        heard.add("result " + result.ticket());
+        received.add("result " + result.ticket());
     }
 
     @Override
     public void onPage(final DirectBuffer buffer, final int offset, final int length)
     {
-        heard.add("page");
+        received.add("page");
     }
 
     @Override
     public void onRefusal(final KvRefusalDecoder refusal)
     {
-        heard.add("refusal");
+        received.add("refusal");
     }
 
     @Override
     public void onApplied(final long txid)
     {
-        heard.add("applied " + txid);
+        received.add("applied " + txid);
     }
 
     /** Advances the clock, delivers all messages, and returns the node of the selected replica. */
@@ -192,7 +192,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         assertTrue(alpha.answers.offer(alpha.out, 0, 30));
 
         assertNull(after(0));
-        assertEquals(List.of(), heard);
+        assertEquals(List.of(), received);
     }
 
     @Test
@@ -213,7 +213,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         alpha.clock = 90;
         assertEquals("beta", probed());
         assertEquals(List.of(false, true), List.of(alpha.follows, beta.follows));
-        assertEquals(List.of("applied 100"), heard);
+        assertEquals(List.of("applied 100"), received);
         assertTrue(replicaSelector.isFresh(nowNs));
 
         assertEquals("beta", after(60_000));
@@ -258,7 +258,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         assertEquals("alpha", after(299));
         replicaSelector.probeIfDue(nowNs);
         assertEquals("beta", after(1));
-        assertEquals(List.of("applied 100", "answer 5", "applied 90"), heard);
+        assertEquals(List.of("applied 100", "answer 5", "applied 90"), received);
         assertEquals(120, replicaSelector.highestTimestamp());
     }
 

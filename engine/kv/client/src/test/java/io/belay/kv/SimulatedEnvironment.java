@@ -83,7 +83,7 @@ public interface SimulatedEnvironment
             @Override
             public void close()
             {
-                // As for the logs.
+                // The simulator closes the streams when the process ends.
             }
         });
     }

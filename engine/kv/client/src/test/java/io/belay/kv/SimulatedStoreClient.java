@@ -18,13 +18,13 @@ public final class SimulatedStoreClient
     private final ClientCycle cycle;
     private final PageReader pageReader;
 
-    /** The streams to a copy and back, and the number of the latter. */
-    public record Line(OutboundStream requests, InboundStream answers, int streamId)
+    /** The request and response streams of a replica, and the id of the response stream. */
+    public record ReplicaStreams(OutboundStream requests, InboundStream answers, int streamId)
     {
     }
 
-    /** The copies of a world, by the names of their nodes; {@code pinned} is the only one to use, or null. */
-    public record Endpoints(List<String> nodes, String pinned, Function<String, Line> lines)
+    /** The simulated replicas, by node name. If {@code pinned} is not null, the client uses only that node. */
+    public record Endpoints(List<String> nodes, String pinned, Function<String, ReplicaStreams> streamsByNode)
     {
     }
 
@@ -53,11 +53,11 @@ public final class SimulatedStoreClient
         }
 
         @Override
-        public StoreReplicaConnection dial(final String place, final boolean isLocal)
+        public StoreReplicaConnection dial(final String node, final boolean isLocal)
         {
-            final Line line = endpoints.lines.apply(place);
+            final ReplicaStreams streams = endpoints.streamsByNode.apply(node);
 
-            return new StoreReplicaConnection(place, line.requests, line.answers, line.streamId, "");
+            return new StoreReplicaConnection(node, streams.requests, streams.answers, streams.streamId, "");
         }
 
         @Override
@@ -67,7 +67,9 @@ public final class SimulatedStoreClient
         }
     }
 
-    /** @param isWaiting whether the caller waits for a copy or a page. */
+    /**
+     * @param isWaiting whether the caller is waiting for a replica or a page.
+     */
     public void poll(final long nowNs, final boolean isWaiting)
     {
         if (isWaiting)

@@ -102,9 +102,9 @@ class AgentThreadsTest
                 return super.doWork();
             }
         }, new YieldingIdleStrategy());
-        Await.until("it works", threads::isAtWork);
+        Await.until("the agent is working", threads::isAtWork);
         isToWait.set(true);
-        Await.until("it waits", () -> !threads.isAtWork());
+        Await.until("the agent is waiting", () -> !threads.isAtWork());
         lock.release(Integer.MAX_VALUE);
         threads.close();
 
@@ -131,7 +131,7 @@ class AgentThreadsTest
                 return 0;
             }
         }, new YieldingIdleStrategy());
-        Await.until("it is told", () -> !failures.isEmpty());
+        Await.until("the failure is reported", () -> !failures.isEmpty());
         assertTrue(failures.get(0).getMessage().contains("counted"), failures::toString);
         threads.close();
     }
@@ -164,7 +164,7 @@ class AgentThreadsTest
             }
         };
         threads.start(slow, new YieldingIdleStrategy());
-        Await.until("it waits", () -> 1 == slow.steps.get());
+        Await.until("the agent is waiting", () -> 1 == slow.steps.get());
         final AtomicInteger endsSeen = new AtomicInteger(-1);
         final Thread closing = new Thread(() ->
         {
@@ -173,7 +173,7 @@ class AgentThreadsTest
             endsSeen.set(Thread.currentThread().isInterrupted() ? slow.ends.get() : -2);
         });
         closing.start();
-        Await.until("it is being closed", () -> Thread.State.WAITING == closing.getState());
+        Await.until("the close is waiting", () -> Thread.State.WAITING == closing.getState());
         closing.interrupt();
         disk.countDown();
         closing.join();

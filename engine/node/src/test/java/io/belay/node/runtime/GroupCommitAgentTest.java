@@ -48,7 +48,7 @@ class GroupCommitAgentTest
         {
             return "owner";
         }
-    }, new Stream(), this::giveWay, () -> nowNs += 1000, GATHER_NS);
+    }, new Stream(), this::yieldCpu, () -> nowNs += 1000, GATHER_NS);
 
     private final class Stream implements GroupCommitAgent.AppendSource
     {
@@ -77,7 +77,7 @@ class GroupCommitAgentTest
         }
     }
 
-    private void giveWay()
+    private void yieldCpu()
     {
         yields++;
         nowNs += yieldNs;

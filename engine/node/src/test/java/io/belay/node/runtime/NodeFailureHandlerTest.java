@@ -33,10 +33,10 @@ class NodeFailureHandlerTest
     @Test
     void shouldTreatClosedStreamAsDriverLossBeforeAeronReportsIt() throws InterruptedException
     {
-        final BlockingQueue<NodeFailure> told = new ArrayBlockingQueue<>(1);
+        final BlockingQueue<NodeFailure> reported = new ArrayBlockingQueue<>(1);
         final NodeFailureHandler failures = new NodeFailureHandler(null, directory.toString(), new NodeErrors(
             new UnsafeBuffer(new byte[4096]), SystemEpochClock.INSTANCE, new PrintStream(PrintStream.nullOutputStream())),
-            told::add);
+            reported::add);
         final MediaDriver driver = MediaDriver.launch(new MediaDriver.Context()
             .performStorageChecks(false) // In a plain chroot Java finds no file store.
             .aeronDirectoryName(directory.resolve("aeron").toString())
@@ -50,9 +50,9 @@ class NodeFailureHandlerTest
             failures.watch(streams);
             driver.close();
             assertThrows(DriverTimeoutException.class, () -> streams.aeron().addCounter(7777, "any"));
-            assertTrue(streams.isDriverAlive(), "nobody has heard of it");
+            assertTrue(streams.isDriverAlive(), "the loss has not been detected yet");
             failures.onAgentError(new TransportException("the stream is closed"));
-            assertEquals(NodeFailure.Kind.DRIVER_LOST, told.poll(20, TimeUnit.SECONDS).kind());
+            assertEquals(NodeFailure.Kind.DRIVER_LOST, reported.poll(20, TimeUnit.SECONDS).kind());
         }
     }
 }

@@ -20,29 +20,29 @@ class AgentHeartbeatsTest
     {
         try (NodeMarkFile mark = NodeMarkFile.create(directory, 1, "alpha", 7, "aeron", 0))
         {
-            final AgentHeartbeats pulse = new AgentHeartbeats(() -> nowNs, () -> 0, mark);
+            final AgentHeartbeats heartbeats = new AgentHeartbeats(() -> nowNs, () -> 0, mark);
             nowNs += 4 * SECOND_NS;
-            assertEquals(0, pulse.processPauseNs());
-            beat(pulse);
-            assertEquals(0, pulse.processPauseNs());
+            assertEquals(0, heartbeats.processPauseNs());
+            beat(heartbeats);
+            assertEquals(0, heartbeats.processPauseNs());
 
             nowNs += 3 * SECOND_NS;
-            assertEquals(3 * SECOND_NS, pulse.processPauseNs());
-            beat(pulse);
-            assertEquals(3 * SECOND_NS, pulse.processPauseNs(), "it may be asked a moment later");
+            assertEquals(3 * SECOND_NS, heartbeats.processPauseNs());
+            beat(heartbeats);
+            assertEquals(3 * SECOND_NS, heartbeats.processPauseNs(), "it may be asked a moment later");
             for (int i = 0; i < 6; i++)
             {
                 nowNs += SECOND_NS;
-                beat(pulse);
+                beat(heartbeats);
             }
 
-            assertEquals(SECOND_NS, pulse.processPauseNs());
+            assertEquals(SECOND_NS, heartbeats.processPauseNs());
         }
     }
 
-    private static void beat(final AgentHeartbeats pulse)
+    private static void beat(final AgentHeartbeats heartbeats)
     {
-        pulse.onOwnerHeartbeat();
-        pulse.onJournalHeartbeat();
+        heartbeats.onOwnerHeartbeat();
+        heartbeats.onJournalHeartbeat();
     }
 }

@@ -44,7 +44,7 @@ class ClientIncarnationsTest
         append("a");
         final long session = cluster.sessionId;
         final long earlier = cluster.incarnation;
-        cluster.beginLife();
+        cluster.restartClient();
         assertTrue(cluster.incarnation > earlier);
         append("b");
         cluster.sessionId = session;
@@ -64,7 +64,7 @@ class ClientIncarnationsTest
     {
         final long session = cluster.sessionId;
         final long earlier = cluster.incarnation;
-        cluster.beginLife();
+        cluster.restartClient();
         append("a");
         cluster.sessionId = session;
         cluster.incarnation = earlier;
@@ -77,7 +77,7 @@ class ClientIncarnationsTest
     void shouldFenceEarlierIncarnationAfterOwnerRestart()
     {
         final long earlier = cluster.incarnation;
-        cluster.beginLife();
+        cluster.restartClient();
         final long later = cluster.incarnation;
         append("a");
         cluster.killAlpha();
@@ -102,7 +102,7 @@ class ClientIncarnationsTest
         cluster.killAlpha();
         cluster.startAlpha();
         cluster.runUntilLive();
-        cluster.beginLife();
+        cluster.restartClient();
 
         assertTrue(cluster.incarnation > earlier, cluster.incarnation + " after " + earlier);
     }
@@ -149,7 +149,7 @@ class ClientIncarnationsTest
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
         final long before = lastPosition();
-        cluster.beginLife();
+        cluster.restartClient();
 
         assertEquals(RefusalCode.NONE, cluster.marketCode);
         assertEquals(0, cluster.incarnation);
@@ -165,7 +165,7 @@ class ClientIncarnationsTest
         cluster.killAlpha();
         cluster.alphaJournal = new MemoryJournal(303);
         cluster.startAlpha();
-        cluster.beginLife();
+        cluster.restartClient();
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
         cluster.runUntilLive();
         append("b");
@@ -186,7 +186,7 @@ class ClientIncarnationsTest
     {
         append("a");
         append("b");
-        cluster.beginLife();
+        cluster.restartClient();
         cluster.outcomes.clear();
         cluster.appendAs(1, "a");
         cluster.appendAs(2, "x");
@@ -210,7 +210,7 @@ class ClientIncarnationsTest
     {
         append("first");
         final long earlier = cluster.incarnation;
-        cluster.beginLife();
+        cluster.restartClient();
         final long later = cluster.incarnation;
         restartAlpha();
         cluster.incarnation = earlier;
@@ -232,7 +232,7 @@ class ClientIncarnationsTest
     void shouldDeduplicateExplicitRetryOfAppendByEarlierProcess()
     {
         append("a");
-        cluster.beginLife();
+        cluster.restartClient();
         append("b");
         cluster.retry(1, "a");
         cluster.run(10);
@@ -244,7 +244,7 @@ class ClientIncarnationsTest
     void shouldDeduplicateOwnAppendAfterOwnerRestarts()
     {
         append("first");
-        cluster.beginLife();
+        cluster.restartClient();
         final long own = cluster.incarnation;
         append("a");
         restartAlpha();
@@ -272,7 +272,7 @@ class ClientIncarnationsTest
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
         final long first = cluster.incarnation;
-        cluster.beginLife();
+        cluster.restartClient();
         cluster.startBeta();
         cluster.runUntilLive();
         cluster.run(10);
@@ -293,12 +293,12 @@ class ClientIncarnationsTest
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
-        cluster.beginLife();
+        cluster.restartClient();
         final long dead = cluster.sessionId;
         assertEquals(0, cluster.incarnation);
         cluster.startBeta();
         cluster.runUntilLive();
-        cluster.beginLife();
+        cluster.restartClient();
         append("a");
         final long session = cluster.sessionId;
         final long number = cluster.incarnation;
@@ -318,7 +318,7 @@ class ClientIncarnationsTest
     {
         cluster.killBeta();
         cluster.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
-        cluster.beginLife();
+        cluster.restartClient();
         cluster.startBeta();
         cluster.runUntilLive();
         cluster.append("a");
@@ -351,7 +351,7 @@ class ClientIncarnationsTest
         {
             cluster.closeSession();
             cluster.clientId = 1_000L + i;
-            cluster.beginLife();
+            cluster.restartClient();
             append("x");
         }
 
@@ -361,7 +361,7 @@ class ClientIncarnationsTest
         cluster.outcomes.clear();
         cluster.isNewClient = false;
         cluster.clientId = 5;
-        cluster.beginLife();
+        cluster.restartClient();
         cluster.retry(1, "first");
         cluster.run(10);
         assertEquals(List.of("1 REFUSED CLIENT_FORGOTTEN"), cluster.outcomes);
@@ -373,14 +373,14 @@ class ClientIncarnationsTest
         cluster.closeSession();
         cluster.isNewClient = true;
         cluster.clientId = 6;
-        cluster.beginLife();
+        cluster.restartClient();
         append("first");
         final long session = cluster.sessionId;
         final long first = cluster.incarnation;
         for (int i = 0; i < ClientWindows.CLIENTS_MAX; i++)
         {
             cluster.clientId = 1_000L + i;
-            cluster.beginLife();
+            cluster.restartClient();
             append("x");
             cluster.closeSession();
         }

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 /** For how long a market's replicas are asked to send early acknowledgements. */
 class EarlyAckSenderTest
 {
-    private final EarlyAckSender words = new EarlyAckSender(77, null, null);
+    private final EarlyAckSender sender = new EarlyAckSender(77, null, null);
 
     private ClientSession opened(final long id, final boolean wantsHeld)
     {
         final ClientSession session = new ClientSession(id, id, true, "client", new Pipe(), 1, false, new MutableInteger());
         session.wantsEarlyAcks = wantsHeld;
-        words.onMarketOpened(session);
+        sender.onMarketOpened(session);
 
         return session;
     }
@@ -26,7 +26,7 @@ class EarlyAckSenderTest
     {
         opened(1, false);
 
-        assertFalse(words.isWanted());
+        assertFalse(sender.isWanted());
     }
 
     @Test
@@ -34,10 +34,10 @@ class EarlyAckSenderTest
     {
         final ClientSession first = opened(1, true);
         opened(2, true).close();
-        assertTrue(words.isWanted());
+        assertTrue(sender.isWanted());
 
         first.close();
 
-        assertFalse(words.isWanted());
+        assertFalse(sender.isWanted());
     }
 }

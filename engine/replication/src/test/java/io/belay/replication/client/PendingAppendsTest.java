@@ -56,19 +56,19 @@ class PendingAppendsTest
         long next = 1;
         for (int i = 0; i < 20_000; i++)
         {
-            final int dice = random.nextInt(10);
-            if (dice < 5 && !pending.isFull())
+            final int choice = random.nextInt(10);
+            if (choice < 5 && !pending.isFull())
             {
                 pending.add(next, next * 17, next * 5, next * 7, next * 13);
                 pending.assign(pending.lastPosition(), null, next * 3, next * 11, bytesOf(next));
                 model.addLast(next++);
             }
-            else if (dice < 8 && !model.isEmpty())
+            else if (choice < 8 && !model.isEmpty())
             {
                 pending.removeFirst();
                 model.pollFirst();
             }
-            else if (8 == dice && !model.isEmpty())
+            else if (8 == choice && !model.isEmpty())
             {
                 pending.removeLast();
                 model.pollLast();

@@ -51,7 +51,7 @@ class CatchUpTest
         store(cluster.alphaJournal, entries.start(THIRD_EPOCH, 4, 2));
         store(cluster.alphaJournal, entries.established(THIRD_EPOCH, 5, 1));
         store(cluster.alphaJournal, entries.frame(THIRD_EPOCH, 6, 2));
-        goOn();
+        startBoth();
 
         assertEquals(2, TestCluster.frames(cluster.betaJournal).size());
         assertEquals(-1, cluster.betaJournal.markets().get(cluster.market.marketId()).chain().indexOf(SECOND_EPOCH));
@@ -66,7 +66,7 @@ class CatchUpTest
         store(cluster.alphaJournal, entries.start(THIRD_EPOCH, 2, 1));
         store(cluster.alphaJournal, entries.established(THIRD_EPOCH, 3, 0));
         store(cluster.alphaJournal, entries.frame(THIRD_EPOCH, 4, 1));
-        goOn();
+        startBoth();
 
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
         assertEquals(1, TestCluster.frames(cluster.betaJournal).size());
@@ -110,7 +110,7 @@ class CatchUpTest
         assertTrue(cluster.view.problem().contains("set a larger belay.wal.term.length"), cluster.view.problem());
     }
 
-    private void goOn()
+    private void startBoth()
     {
         cluster.startAlpha();
         cluster.startBeta();

@@ -46,21 +46,21 @@ class TailFetcherTest
     @Test
     void shouldRejectEntryAfterGap()
     {
-        hand(tail.get(START));
-        hand(tail.get(FIRST_FRAME)); // The epoch and txid are right, but the position leaves a gap.
+        deliver(tail.get(START));
+        deliver(tail.get(FIRST_FRAME)); // The epoch and txid are right, but the position leaves a gap.
         assertEquals(1, cluster.view.position());
 
-        hand(tail.get(ESTABLISHED));
+        deliver(tail.get(ESTABLISHED));
         assertEquals(2, cluster.view.position());
     }
 
     @Test
     void shouldRejectDuplicateEntry()
     {
-        hand(tail.get(START));
-        hand(tail.get(START));
-        hand(tail.get(ESTABLISHED));
-        hand(tail.get(ESTABLISHED));
+        deliver(tail.get(START));
+        deliver(tail.get(START));
+        deliver(tail.get(ESTABLISHED));
+        deliver(tail.get(ESTABLISHED));
 
         assertEquals(2, cluster.view.position());
         cluster.alpha.doWork();
@@ -70,14 +70,14 @@ class TailFetcherTest
     @Test
     void shouldRejectEntryThatDoesNotContinueHistory()
     {
-        hand(tail.get(START));
-        hand(tail.get(ESTABLISHED));
-        hand(entries.frame(firstEpoch, 3, 2));
-        hand(entries.established(firstEpoch, 3, 1));
-        hand(entries.superseded(firstEpoch, 3, 1));
+        deliver(tail.get(START));
+        deliver(tail.get(ESTABLISHED));
+        deliver(entries.frame(firstEpoch, 3, 2));
+        deliver(entries.established(firstEpoch, 3, 1));
+        deliver(entries.superseded(firstEpoch, 3, 1));
         assertEquals(2, cluster.view.position());
 
-        hand(tail.get(FIRST_FRAME));
+        deliver(tail.get(FIRST_FRAME));
         assertEquals(3, cluster.view.position());
     }
 
@@ -86,20 +86,20 @@ class TailFetcherTest
     {
         final byte[] damaged = tail.get(START).clone();
         damaged[Entry.HEADER_LENGTH + Entry.PREFIX_LENGTH] ^= 1;
-        hand(damaged);
+        deliver(damaged);
         assertEquals(0, cluster.view.position());
 
-        hand(tail.get(START));
+        deliver(tail.get(START));
         assertEquals(1, cluster.view.position());
     }
 
     @Test
     void shouldRejectEpochThatStandbyDidNotReport()
     {
-        hand(entries.start(Epoch.next(Epoch.NONE, TestCluster.BETA), 1, 1));
+        deliver(entries.start(Epoch.next(Epoch.NONE, TestCluster.BETA), 1, 1));
         assertEquals(0, cluster.view.position());
 
-        hand(tail.get(START));
+        deliver(tail.get(START));
         assertEquals(1, cluster.view.position());
     }
 
@@ -107,7 +107,7 @@ class TailFetcherTest
     void shouldRejectEntriesBeyondReportedPosition()
     {
         tail.forEach(cluster.lastBetaAcks()::inject);
-        hand(entries.frame(firstEpoch, 5, 3));
+        deliver(entries.frame(firstEpoch, 5, 3));
         cluster.connect();
         cluster.runUntilLive();
 
@@ -118,7 +118,7 @@ class TailFetcherTest
     @Test
     void shouldRequestRemainingEntriesAfterTimeout()
     {
-        hand(tail.get(START));
+        deliver(tail.get(START));
         final long takenNs = cluster.nowNs;
         final List<byte[]> again = takeTail();
 
@@ -127,12 +127,12 @@ class TailFetcherTest
         assertEquals(2, Entry.position(new UnsafeBuffer(again.get(0)), 0));
     }
 
-    private void hand(final UnsafeBuffer entry)
+    private void deliver(final UnsafeBuffer entry)
     {
-        hand(entry.byteArray());
+        deliver(entry.byteArray());
     }
 
-    private void hand(final byte[] message)
+    private void deliver(final byte[] message)
     {
         cluster.lastBetaAcks().inject(message);
         cluster.owner.doWork();

@@ -36,7 +36,7 @@ class BatchedAcksTest
     void shouldSendAcksSinglyUnlessOwnerSupportsBatches()
     {
         assertTrue(ackAll(OWNER, 3));
-        assertEquals(List.of(1, 1, 1), heard());
+        assertEquals(List.of(1, 1, 1), acksPerMessage());
     }
 
     @Test
@@ -44,7 +44,7 @@ class BatchedAcksTest
     {
         acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(NEXT_OWNER, 2));
-        assertEquals(List.of(1, 1), heard());
+        assertEquals(List.of(1, 1), acksPerMessage());
     }
 
     @Test
@@ -52,7 +52,7 @@ class BatchedAcksTest
     {
         acks.enableAckBatching(TestNodes.ALPHA, OWNER);
         assertTrue(ackAll(OWNER, 150));
-        assertEquals(List.of(64, 64, 22), heard());
+        assertEquals(List.of(64, 64, 22), acksPerMessage());
     }
 
     @Test
@@ -67,7 +67,7 @@ class BatchedAcksTest
         stream.block(false);
         unsent.clear();
         assertTrue(ackAll(OWNER, 1));
-        assertEquals(List.of(1), heard(), "what was kept would be of an earlier session by now");
+        assertEquals(List.of(1), acksPerMessage(), "a retained ack would belong to an earlier session");
         assertEquals(List.of(), unsent);
     }
 
@@ -102,7 +102,7 @@ class BatchedAcksTest
     }
 
     /** How many acks were in each message. */
-    private List<Integer> heard()
+    private List<Integer> acksPerMessage()
     {
         return receiver.takeAll().stream().map((message) -> message.length / AckPublisher.ACK_LENGTH).toList();
     }

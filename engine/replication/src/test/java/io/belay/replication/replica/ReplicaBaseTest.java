@@ -101,7 +101,7 @@ class ReplicaBaseTest
 
         replica.openAgain(SECOND_EPOCH);
         replica.core.onMatch(SOURCE, TestReplica.OTHER_SESSION, MARKET, 12, 10);
-        replica.take(replica.entries.frame(FIRST_EPOCH, 13, 11));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 13, 11));
         assertEquals(11, replica.market.history.lastTxid());
 
         replica.start(replica.journal);

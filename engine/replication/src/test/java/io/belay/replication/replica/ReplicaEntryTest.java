@@ -33,7 +33,7 @@ class ReplicaEntryTest
         replica.core.onEntry(OTHER_SOURCE, frame, 0, frame.capacity());
         assertEquals(2, replica.market.history.lastPosition());
 
-        replica.take(frame);
+        replica.receive(frame);
         assertEquals(3, replica.market.history.lastPosition());
     }
 
@@ -55,10 +55,10 @@ class ReplicaEntryTest
             replica.start(fresh);
             replica.open(SOURCE, SESSION, SECOND_EPOCH, OWNER_INSTANCE);
             replica.core.onMatch(SOURCE, SESSION, MARKET, 0, 0);
-            replica.take(replica.entries.start(FIRST_EPOCH, 1, 1));
-            replica.take(replica.entries.established(FIRST_EPOCH, 2, 0));
-            replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
-            replica.take(wrong);
+            replica.receive(replica.entries.start(FIRST_EPOCH, 1, 1));
+            replica.receive(replica.entries.established(FIRST_EPOCH, 2, 0));
+            replica.receive(replica.entries.frame(FIRST_EPOCH, 3, 1));
+            replica.receive(wrong);
 
             assertEquals(3, fresh.appendedSequence(), () -> "template " + Entry.templateId(wrong, 0));
             assertEquals(ReplicaState.BROKEN, replica.market.state());
@@ -69,7 +69,7 @@ class ReplicaEntryTest
     void shouldBreakTheSessionAtAGap()
     {
         replica.openLiveWithFrames(0);
-        replica.take(replica.entries.frame(FIRST_EPOCH, 4, 1));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 4, 1));
 
         assertEquals(ReplicaState.BROKEN, replica.market.state());
         assertEquals(2, replica.market.history.lastPosition());
@@ -81,7 +81,7 @@ class ReplicaEntryTest
         replica.openLiveWithFrames(0);
         final UnsafeBuffer frame = replica.entries.frame(FIRST_EPOCH, 3, 1);
         frame.putByte(frame.capacity() - 1, (byte)9);
-        replica.take(frame);
+        replica.receive(frame);
 
         assertEquals(ReplicaState.BROKEN, replica.market.state());
         assertEquals(2, replica.market.history.lastPosition());
@@ -125,10 +125,10 @@ class ReplicaEntryTest
         replica.core.onHeartbeatMarket(SOURCE, TestCluster.ALPHA, MARKET, SESSION, 0, 9);
         replica.openAgain(SECOND_EPOCH);
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 3, 1);
-        replica.take(replica.entries.start(SECOND_EPOCH, 4, 2));
-        replica.take(replica.entries.frame(SECOND_EPOCH, 5, 2));
+        replica.receive(replica.entries.start(SECOND_EPOCH, 4, 2));
+        replica.receive(replica.entries.frame(SECOND_EPOCH, 5, 2));
 
-        assertTrue(replica.market.committedTxid() < 2, "9 was said of another history");
+        assertTrue(replica.market.committedTxid() < 2, "txid 9 was committed in another history");
     }
 
     @Test
@@ -137,7 +137,7 @@ class ReplicaEntryTest
         replica.openLiveWithFrames(0);
         replica.recordedOutput.acks.clear();
         replica.recordedOutput.isBlocked = true;
-        replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.endPoll();
         replica.openAgain(SECOND_EPOCH);
         replica.recordedOutput.isBlocked = false;
@@ -151,7 +151,7 @@ class ReplicaEntryTest
     {
         replica.openLiveWithFrames(0);
         replica.recordedOutput.acks.clear();
-        replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.core.flush();
         assertEquals(List.of(), replica.recordedOutput.acks);
 

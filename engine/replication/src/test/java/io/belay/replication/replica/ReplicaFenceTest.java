@@ -80,7 +80,7 @@ class ReplicaFenceTest
     void shouldKeepItsFenceOverARestart()
     {
         replica.openMatched(SECOND_EPOCH);
-        replica.take(replica.entries.start(SECOND_EPOCH, 1, 1));
+        replica.receive(replica.entries.start(SECOND_EPOCH, 1, 1));
         replica.endPoll();
         replica.start(replica.journal);
         replica.open(SOURCE, OTHER_SESSION, FIRST_EPOCH, OTHER_OWNER_INSTANCE);
@@ -92,8 +92,8 @@ class ReplicaFenceTest
     void shouldSupersedeNoEstablishedEpoch()
     {
         replica.openMatched(FIRST_EPOCH);
-        replica.take(replica.entries.start(FIRST_EPOCH, 1, 1));
-        replica.take(replica.entries.established(FIRST_EPOCH, 2, 0));
+        replica.receive(replica.entries.start(FIRST_EPOCH, 1, 1));
+        replica.receive(replica.entries.established(FIRST_EPOCH, 2, 0));
         replica.endPoll();
         final EpochChain other = new EpochChain();
         other.add(SECOND_EPOCH, 1, 1, 303, 202);
@@ -125,8 +125,8 @@ class ReplicaFenceTest
     void shouldNotSupersedeEstablishedEpochForOwnerWithShorterLog()
     {
         replica.openMatched(FIRST_EPOCH);
-        replica.take(replica.entries.start(FIRST_EPOCH, 1, 1));
-        replica.take(replica.entries.established(FIRST_EPOCH, 2, 0));
+        replica.receive(replica.entries.start(FIRST_EPOCH, 1, 1));
+        replica.receive(replica.entries.established(FIRST_EPOCH, 2, 0));
         replica.endPoll();
         replica.open(SOURCE, OTHER_SESSION, SECOND_EPOCH, OTHER_OWNER_INSTANCE);
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 0, 0);
@@ -151,7 +151,7 @@ class ReplicaFenceTest
     void shouldNotSupersedeEntriesThatStoredFramesMarkCommitted()
     {
         replica.openLiveWithFrames(2);
-        replica.take(replica.entries.frame(FIRST_EPOCH, 5, 3, 2));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 5, 3, 2));
         replica.endPoll();
         replica.openAgain(SECOND_EPOCH);
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 3, 1);
@@ -217,7 +217,7 @@ class ReplicaFenceTest
     {
         replica.openLiveWithFrames(0);
         replica.journal.refuseSync();
-        replica.take(replica.entries.frame(FIRST_EPOCH, 3, 1));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 3, 1));
         replica.endPoll();
         assertEquals("ack SERVER_INTERNAL 2", replica.recordedOutput.acks.get(replica.recordedOutput.acks.size() - 1));
 
@@ -231,7 +231,7 @@ class ReplicaFenceTest
     void shouldRefuseWhenFsyncFailsForEntriesReportedToNewSession()
     {
         replica.openLiveWithFrames(1);
-        replica.take(replica.entries.frame(FIRST_EPOCH, 4, 2));
+        replica.receive(replica.entries.frame(FIRST_EPOCH, 4, 2));
         replica.openAgain(SECOND_EPOCH);
         replica.journal.refuseSync();
         replica.endPoll();

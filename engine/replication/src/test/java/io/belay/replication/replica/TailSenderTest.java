@@ -85,7 +85,7 @@ class TailSenderTest
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
-        askWithoutRoom(2);
+        askUnderBackPressure(2);
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 3, 1);
         replica.core.flush();
 
@@ -97,7 +97,7 @@ class TailSenderTest
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
-        askWithoutRoom(1);
+        askUnderBackPressure(1);
         replica.open(SOURCE, THIRD_SESSION, THIRD_EPOCH, OWNER_INSTANCE);
         replica.core.flush();
 
@@ -109,7 +109,7 @@ class TailSenderTest
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
-        askWithoutRoom(2);
+        askUnderBackPressure(2);
         replica.core.flush();
 
         assertEquals(List.of("1.1@2", "1.1@3"), replica.recordedOutput.tail);
@@ -120,7 +120,7 @@ class TailSenderTest
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
-        askWithoutRoom(1);
+        askUnderBackPressure(1);
         ask(SOURCE, OTHER_SESSION, 2);
 
         assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.recordedOutput.tail);
@@ -131,7 +131,7 @@ class TailSenderTest
     {
         replica.openLiveWithFrames(1);
         replica.openAgain(SECOND_EPOCH);
-        askWithoutRoom(2);
+        askUnderBackPressure(2);
         ask(SOURCE, OTHER_SESSION, 1);
 
         assertEquals(List.of("1.1@1", "1.1@2", "1.1@3"), replica.recordedOutput.tail);
@@ -143,8 +143,8 @@ class TailSenderTest
         replica.openLiveWithFrames(2);
         replica.openAgain(SECOND_EPOCH);
         replica.core.onMatch(SOURCE, OTHER_SESSION, MARKET, 3, 1);
-        replica.take(replica.entries.start(SECOND_EPOCH, 4, 2));
-        replica.take(replica.entries.established(SECOND_EPOCH, 5, 1));
+        replica.receive(replica.entries.start(SECOND_EPOCH, 4, 2));
+        replica.receive(replica.entries.established(SECOND_EPOCH, 5, 1));
         replica.endPoll();
         replica.open(SOURCE, THIRD_SESSION, THIRD_EPOCH, OWNER_INSTANCE);
         ask(SOURCE, THIRD_SESSION, 2);
@@ -189,7 +189,7 @@ class TailSenderTest
     }
 
     /** Delivers a request while the output is back pressured. */
-    private void askWithoutRoom(final long fromPosition)
+    private void askUnderBackPressure(final long fromPosition)
     {
         replica.recordedOutput.isBlocked = true;
         ask(SOURCE, OTHER_SESSION, fromPosition);

@@ -23,9 +23,7 @@ import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * One market at a replica whose owners are played by the test.
- */
+/** The replica of one market. The test acts as its owner. */
 public final class TestReplica
 {
     public static final long MARKET = 77;
@@ -52,7 +50,7 @@ public final class TestReplica
         start(new MemoryJournal(202));
     }
 
-    /** The process starts on what its journal holds. */
+    /** Starts or restarts the replica on a journal. */
     public void start(final MemoryJournal opened)
     {
         journal = opened;
@@ -73,22 +71,22 @@ public final class TestReplica
         core.onMatch(SOURCE, SESSION, MARKET, 0, 0);
     }
 
-    /** The first epoch stands at positions 1 and 2, frames lie behind. */
+    /** Starts and establishes the first epoch at positions 1 and 2, and then delivers frames. */
     public void openLiveWithFrames(final int count)
     {
         openMatched(FIRST_EPOCH);
-        take(entries.start(FIRST_EPOCH, 1, 1));
-        take(entries.established(FIRST_EPOCH, 2, 0));
+        receive(entries.start(FIRST_EPOCH, 1, 1));
+        receive(entries.established(FIRST_EPOCH, 2, 0));
         for (int i = 1; i <= count; i++)
         {
-            take(entries.frame(FIRST_EPOCH, 2 + i, i));
+            receive(entries.frame(FIRST_EPOCH, 2 + i, i));
         }
 
         endPoll();
         assertTrue(errors.isEmpty(), errors::toString);
     }
 
-    /** The next session, of an owner that shares the first epoch. */
+    /** Opens a second session, from an owner whose chain contains the first epoch. */
     public void openAgain(final long epoch)
     {
         final EpochChain chain = new EpochChain();
@@ -98,7 +96,7 @@ public final class TestReplica
         assertEquals(ReplicaState.OPENED, market.state());
     }
 
-    public void take(final UnsafeBuffer entry)
+    public void receive(final UnsafeBuffer entry)
     {
         core.onEntry(SOURCE, entry, 0, entry.capacity());
     }
@@ -109,7 +107,7 @@ public final class TestReplica
         core.flush();
     }
 
-    /** What the replica has sent. */
+    /** Records what the replica sends. */
     public static final class RecordedOutput implements ReplicaOutput
     {
         final List<String> acks = new ArrayList<>();
@@ -120,7 +118,7 @@ public final class TestReplica
         @Override
         public void enableAckBatching(final int ownerNodeId, final long ownerInstance)
         {
-            // Each is told at once.
+            // Acknowledgements are recorded immediately.
         }
 
         @Override
@@ -143,7 +141,7 @@ public final class TestReplica
         @Override
         public void endOfAcks(final Consumer<ReplicaMarket> unsent)
         {
-            // Each is told at once.
+            // Acknowledgements are recorded immediately.
         }
 
         @Override

@@ -5,9 +5,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.replication.FrameSink;
 import org.agrona.DirectBuffer;
 
-/**
- * A sink that throws once: at the n-th call of one of its methods from now.
- */
+/** A sink that throws once, at the n-th call of a chosen method. */
 public final class ThrowingSink implements FrameSink
 {
     private final FrameSink sink;

@@ -45,7 +45,7 @@ class DivergedSnapshotCheckerTest
     private final List<Throwable> errors = new ArrayList<>();
     private final List<Long> changed = new ArrayList<>();
     private FileSnapshotStore store;
-    private DivergedSnapshotChecker givenUp;
+    private DivergedSnapshotChecker checker;
     private StoredSnapshot snapshot;
     @TempDir
     private Path directory;
@@ -63,8 +63,8 @@ class DivergedSnapshotCheckerTest
             snapshot = writer.commit(null);
         }
 
-        givenUp = new DivergedSnapshotChecker(sharedStates, store, changed::add, errors::add);
-        givenUp.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
+        checker = new DivergedSnapshotChecker(sharedStates, store, changed::add, errors::add);
+        checker.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
 
     private static void take(final MarketHistory history, final UnsafeBuffer entry)
@@ -83,14 +83,14 @@ class DivergedSnapshotCheckerTest
     }
 
     /** Publishes the local history, as the journal agent does. */
-    private void know()
+    private void publishHistory()
     {
         final EpochChain copy = new EpochChain();
         copy.addFirst(own.chain(), own.chain().size());
-        final SharedMarketStates.SharedState.JournalAgentWriter notes = sharedStates.get(MARKET).new JournalAgentWriter();
-        notes.publishDurable(own.lastPosition(), own.lastTxid(), own.committedTxid());
-        notes.publishChain(copy);
-        givenUp.doWork();
+        final SharedMarketStates.SharedState.JournalAgentWriter journalState = sharedStates.get(MARKET).new JournalAgentWriter();
+        journalState.publishDurable(own.lastPosition(), own.lastTxid(), own.committedTxid());
+        journalState.publishChain(copy);
+        checker.doWork();
     }
 
     private void assertInUse()
@@ -115,7 +115,7 @@ class DivergedSnapshotCheckerTest
         takeFrames(own, 5);
         take(own, entries.start(SECOND, 8, 6));
         take(own, entries.established(SECOND, 9, 5));
-        know();
+        publishHistory();
 
         assertSetAside();
     }
@@ -124,13 +124,13 @@ class DivergedSnapshotCheckerTest
     void shouldQuarantineSnapshotOfLocallySupersededEntries()
     {
         takeFrames(own, 12);
-        know();
+        publishHistory();
         assertInUse();
 
         take(own, entries.superseded(SECOND, 8, 6));
         take(own, entries.start(SECOND, 8, 6));
         take(own, entries.established(SECOND, 9, 5));
-        know();
+        publishHistory();
         assertSetAside();
     }
 
@@ -141,7 +141,7 @@ class DivergedSnapshotCheckerTest
         take(own, entries.start(SECOND, 8, 6));
         take(own, entries.frame(SECOND, 9, 6));
         take(own, entries.frame(SECOND, 10, 7, 6));
-        know();
+        publishHistory();
 
         assertSetAside();
     }
@@ -149,11 +149,11 @@ class DivergedSnapshotCheckerTest
     @Test
     void shouldKeepSnapshotAheadOfLocalJournal()
     {
-        know();
+        publishHistory();
         assertInUse();
 
         takeFrames(own, 5);
-        know();
+        publishHistory();
         assertInUse();
     }
 
@@ -163,7 +163,7 @@ class DivergedSnapshotCheckerTest
         takeFrames(own, 5);
         take(own, entries.frame(FIRST, 8, 6, 5));
         take(own, entries.start(SECOND, 9, 7));
-        know();
+        publishHistory();
 
         assertInUse();
     }
@@ -174,7 +174,7 @@ class DivergedSnapshotCheckerTest
         takeFrames(own, 10);
         take(own, entries.start(SECOND, 13, 11));
         take(own, entries.established(SECOND, 14, 10));
-        know();
+        publishHistory();
 
         assertInUse();
     }

@@ -2,7 +2,7 @@ package io.belay.replication.snapshot;
 
 import io.belay.journal.SnapshotHead;
 
-/** A node with one market, which a test sets as it likes. */
+/** The state of a node with one market, in fields that a test can set. */
 public final class FakeMarkets implements SnapshotSourceState
 {
     public boolean isReplica = true;

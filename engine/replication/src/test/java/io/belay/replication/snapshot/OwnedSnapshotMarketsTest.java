@@ -26,9 +26,9 @@ class OwnedSnapshotMarketsTest
     private static final long MARKET = 77;
 
     private final MemoryJournal journal = new TestEntries(MARKET).journal(10_000);
-    private final Queue<SnapshotTask> errands = new ArrayDeque<>();
+    private final Queue<SnapshotTask> tasks = new ArrayDeque<>();
     private final OwnedSnapshotMarkets markets = new OwnedSnapshotMarkets(
-        journal, new SharedMarketStates(), errands, new SnapshotRetentionGuard(journal, (sequence) -> { }, 0), () -> 1,
+        journal, new SharedMarketStates(), tasks, new SnapshotRetentionGuard(journal, (sequence) -> { }, 0), () -> 1,
         (snapshot) -> { });
 
     @AfterEach
@@ -41,7 +41,7 @@ class OwnedSnapshotMarketsTest
     void shouldFindRequestedFrameAfterAnotherClientAbandonsItsLookup()
     {
         assertNull(markets.head(MARKET, 9_000));
-        errands.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
+        tasks.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
         assertNull(markets.head(MARKET, 9_000), "a journal is read a piece at a time");
 
         SnapshotHead head = null;
@@ -58,7 +58,7 @@ class OwnedSnapshotMarketsTest
     {
         journal.retireBefore(journal.durableSequence() + 1);
         assertNull(markets.head(MARKET, 10_000));
-        errands.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
+        tasks.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
 
         final SnapshotException refusal =
             assertThrows(SnapshotException.class, () -> markets.head(MARKET, 10_000));

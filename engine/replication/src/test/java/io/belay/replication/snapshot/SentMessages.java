@@ -5,7 +5,7 @@ import java.util.List;
 
 import org.agrona.DirectBuffer;
 
-/** An output that keeps what is sent, or has no room. */
+/** Records the messages that are sent. A test can make it apply back pressure. */
 public final class SentMessages implements SnapshotOutput
 {
     public final List<SnapshotRequest> requests = new ArrayList<>();

@@ -52,9 +52,9 @@ class SnapshotIntakeTest
         SnapshotCode code = SnapshotCode.RECEIVED;
         boolean isLocated = true;
         boolean isRetired;
-        boolean isTold = true;
+        boolean isAnnounced = true;
         final List<StoredSnapshot> stored = new ArrayList<>();
-        final List<StoredSnapshot> told = new ArrayList<>();
+        final List<StoredSnapshot> announced = new ArrayList<>();
         final List<Long> asked = new ArrayList<>();
 
         @Override
@@ -87,7 +87,7 @@ class SnapshotIntakeTest
         {
             asked.add(snapshot.txid());
 
-            return isTold && told.add(snapshot);
+            return isAnnounced && announced.add(snapshot);
         }
     }
 
@@ -184,7 +184,7 @@ class SnapshotIntakeTest
 
         assertEquals(SnapshotCode.WRONG_SHA256, answers.get(answers.size() - 1).code());
         assertEquals(List.of(), store.list(MARKET_ID));
-        assertEquals(List.of(), node.told);
+        assertEquals(List.of(), node.announced);
     }
 
     @Test
@@ -228,7 +228,7 @@ class SnapshotIntakeTest
         assertEquals(Set.of(500L), Set.copyOf(node.asked));
 
         node.isLocated = true;
-        node.isTold = false;
+        node.isAnnounced = false;
         work();
         putAll(2, 1, 501);
         putAll(1, 1, 500);
@@ -236,15 +236,15 @@ class SnapshotIntakeTest
         work();
         assertEquals(Set.of(500L), Set.copyOf(node.asked), "each asks for a mark of its own");
 
-        node.isTold = true;
+        node.isAnnounced = true;
         work();
-        assertEquals(List.of(500L, 501L), node.told.stream().map(StoredSnapshot::txid).toList());
+        assertEquals(List.of(500L, 501L), node.announced.stream().map(StoredSnapshot::txid).toList());
     }
 
     @Test
     void shouldStoreSnapshotAndNotifyMarketBeforeResponding()
     {
-        node.isTold = false;
+        node.isAnnounced = false;
         assertEquals(SnapshotCode.RECEIVED, putAll(1, 1, 500).code());
         assertEquals(BYTES.length, answers.get(answers.size() - 1).nextOffset());
         assertEquals(1, store.list(MARKET_ID).size());
@@ -252,20 +252,20 @@ class SnapshotIntakeTest
         intake.onSessionClosed(1);
         nowNs = 1_000_000;
         work();
-        node.isTold = true;
+        node.isAnnounced = true;
         work();
 
         assertEquals(SnapshotCode.STORED, answers.get(answers.size() - 1).code());
-        assertEquals(node.told, store.list(MARKET_ID));
-        assertArrayEquals(BYTES, TestSnapshots.bytes(store, node.told.get(0)));
+        assertEquals(node.announced, store.list(MARKET_ID));
+        assertArrayEquals(BYTES, TestSnapshots.bytes(store, node.announced.get(0)));
         assertEquals(SnapshotCode.STORED, put(part(1, 1, 500, 90_000, DIGEST)).code(), "asked again");
-        assertEquals(1, node.told.size());
+        assertEquals(1, node.announced.size());
     }
 
     @Test
     void shouldRespondToResultQueryAfterLastChunk()
     {
-        node.isTold = false;
+        node.isAnnounced = false;
         putAll(1, 1, 500);
         final int count = answers.size();
         final SnapshotPut nothingMore =
@@ -275,7 +275,7 @@ class SnapshotIntakeTest
         assertEquals(count + 1, answers.size());
         assertEquals(SnapshotCode.RECEIVED, answers.get(count).code(), answers::toString);
 
-        node.isTold = true;
+        node.isAnnounced = true;
         work();
         assertEquals(SnapshotCode.STORED, answers.get(count + 1).code());
     }
@@ -359,8 +359,8 @@ class SnapshotIntakeTest
     {
         for (int seed = 1; seed <= 20; seed++)
         {
-            final SnapshotUploadQueues desk = new SnapshotUploadQueues(128 << 10);
-            intake = new SnapshotIntake(store, node, desk::respond, SnapshotIntakeConfig.DEFAULT);
+            final SnapshotUploadQueues queues = new SnapshotUploadQueues(128 << 10);
+            intake = new SnapshotIntake(store, node, queues::respond, SnapshotIntakeConfig.DEFAULT);
             final Random random = new Random(seed);
             final SnapshotCode[] last = {null};
             final long[] next = {0};
@@ -371,16 +371,16 @@ class SnapshotIntakeTest
                 {
                     if (random.nextInt(4) > 0)
                     {
-                        send(desk, seed, at + i * PART);
+                        send(queues, seed, at + i * PART);
                     }
                 }
                 if (random.nextBoolean())
                 {
-                    desk.drain(intake, nowNs);
+                    queues.drain(intake, nowNs);
                     intake.doWork(nowNs);
                 }
 
-                desk.pollReplies((session, buffer, offset, length) ->
+                queues.pollReplies((session, buffer, offset, length) ->
                 {
                     final SnapshotPutAnswerDecoder answer = new SnapshotPutAnswerDecoder()
                         .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
@@ -399,15 +399,15 @@ class SnapshotIntakeTest
     @Test
     void shouldDropOversizedRequestsAndReportClosedSessions()
     {
-        final SnapshotUploadQueues desk = new SnapshotUploadQueues(64 << 10);
-        intake = new SnapshotIntake(store, node, desk::respond, SnapshotIntakeConfig.DEFAULT);
-        send(desk, 1, 0);
-        assertEquals(0, desk.drain(intake, nowNs), "10,000 bytes are more than an eighth of it");
-        assertTrue(desk.onSessionClosed(5));
-        assertEquals(1, desk.drain(intake, nowNs));
+        final SnapshotUploadQueues queues = new SnapshotUploadQueues(64 << 10);
+        intake = new SnapshotIntake(store, node, queues::respond, SnapshotIntakeConfig.DEFAULT);
+        send(queues, 1, 0);
+        assertEquals(0, queues.drain(intake, nowNs), "10,000 bytes are more than an eighth of it");
+        assertTrue(queues.onSessionClosed(5));
+        assertEquals(1, queues.drain(intake, nowNs));
     }
 
-    private static void send(final SnapshotUploadQueues desk, final long id, final int at)
+    private static void send(final SnapshotUploadQueues queues, final long id, final int at)
     {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[PART + 200]);
         final SnapshotPutEncoder encoder = new SnapshotPutEncoder();
@@ -416,6 +416,6 @@ class SnapshotIntakeTest
             .totalLength(BYTES.length)
             .putSha256(at + PART == BYTES.length ? DIGEST.bytes() : new byte[32], 0, 32)
             .putBytes(BYTES, at, PART);
-        desk.onPut(message, 0, encoder.limit());
+        queues.onPut(message, 0, encoder.limit());
     }
 }

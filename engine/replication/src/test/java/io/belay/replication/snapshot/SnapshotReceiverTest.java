@@ -30,7 +30,7 @@ class SnapshotReceiverTest
     void begin()
     {
         nodes = new TwoNodes(directory);
-        receiver = new SnapshotReceiver(2, 72, 5_000, nodes.askerStore, (head) -> false, sent, TwoNodes.RECEIVER_CONFIG);
+        receiver = new SnapshotReceiver(2, 72, 5_000, nodes.requesterStore, (head) -> false, sent, TwoNodes.RECEIVER_CONFIG);
         receiver.fetch(1, MARKET_ID, TestSnapshots.EPOCH, 100, 0);
         receiver.doWork(0);
     }

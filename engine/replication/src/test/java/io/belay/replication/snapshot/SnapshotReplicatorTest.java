@@ -38,31 +38,32 @@ class SnapshotReplicatorTest
     private static final long MS = 1_000_000;
     private static final long FIRST = Epoch.next(Epoch.NONE, TestCluster.ALPHA);
 
-    private final List<SnapshotRequest> asked = new ArrayList<>();
+    private final List<SnapshotRequest> requests = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private final SharedMarketStates sharedStates = new SharedMarketStates();
-    private final SharedMarketStates.SharedState.JournalAgentWriter notes = sharedStates.get(MARKET).new JournalAgentWriter();
+    private final SharedMarketStates.SharedState.JournalAgentWriter journalState =
+        sharedStates.get(MARKET).new JournalAgentWriter();
     private FileSnapshotStore store;
     private SnapshotReceiver receiver;
-    private SnapshotReplicator copies;
+    private SnapshotReplicator replicator;
     private long nowNs = -1;
     @TempDir
     private Path directory;
 
     /** Records the requests. */
-    private final class Asked implements SnapshotOutput
+    private final class RecordingOutput implements SnapshotOutput
     {
         @Override
         public boolean request(final SnapshotRequest request)
         {
-            return asked.add(request);
+            return requests.add(request);
         }
 
         @Override
         public boolean response(
             final SnapshotResponse response, final DirectBuffer buffer, final int offset, final int length)
         {
-            throw new AssertionError("nobody has asked");
+            throw new AssertionError("unexpected response");
         }
 
         @Override
@@ -76,18 +77,19 @@ class SnapshotReplicatorTest
     void start()
     {
         store = FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add);
-        receiver = new SnapshotReceiver(TestCluster.BETA, 202, 1, store, (head) -> false, new Asked(), ReceiverConfig.DEFAULT);
-        copies = new SnapshotReplicator(TestCluster.BETA, sharedStates, store, receiver, (snapshot) -> { }, errors::add);
-        copies.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
+        receiver =
+            new SnapshotReceiver(TestCluster.BETA, 202, 1, store, (head) -> false, new RecordingOutput(), ReceiverConfig.DEFAULT);
+        replicator = new SnapshotReplicator(TestCluster.BETA, sharedStates, store, receiver, (snapshot) -> { }, errors::add);
+        replicator.add(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
 
     /** The journal's agent has accepted an owner's session, and holds frames up to a txid. */
-    private void cue(final int ownerNodeId, final long heldTxid)
+    private void trigger(final int ownerNodeId, final long heldTxid)
     {
         final MarketHistory history = new MarketHistory(MARKET);
         history.restore(heldTxid + 2, heldTxid, 1, 1, 0, 0, 0);
-        notes.follow(ownerNodeId, 1);
-        notes.triggerSnapshotRequest(history);
+        journalState.follow(ownerNodeId, 1);
+        journalState.triggerSnapshotRequest(history);
     }
 
     private void pass(final long durationMs)
@@ -95,13 +97,13 @@ class SnapshotReplicatorTest
         for (long i = 0; i < durationMs; i++)
         {
             nowNs += MS;
-            copies.doWork(nowNs);
+            replicator.doWork(nowNs);
         }
     }
 
     private void answer(final ResponseCode code)
     {
-        final SnapshotRequest last = asked.get(asked.size() - 1);
+        final SnapshotRequest last = requests.get(requests.size() - 1);
         receiver.onResponse(
             new SnapshotResponse(
                 code, last.toNodeId(), last.fromNodeId(), MARKET, 1, 0, 0, 101, last.session(), 0, 0, null, 0, false),
@@ -115,7 +117,7 @@ class SnapshotReplicatorTest
 
     private void offer(final long totalLength, final Sha256 headSha256, final boolean areFramesRetired)
     {
-        final SnapshotRequest last = asked.get(asked.size() - 1);
+        final SnapshotRequest last = requests.get(requests.size() - 1);
         receiver.onResponse(
             new SnapshotResponse(ResponseCode.OK, last.toNodeId(), last.fromNodeId(), MARKET, 1, 0, 0, 101, last.session(),
                 0, totalLength, headSha256, 1_000, areFramesRetired),
@@ -127,18 +129,18 @@ class SnapshotReplicatorTest
     {
         pass(100);
 
-        assertEquals(List.of(), asked);
+        assertEquals(List.of(), requests);
     }
 
     @Test
     void shouldRetryWhilePeerFailsAndReportPersistentFailure()
     {
-        cue(TestCluster.ALPHA, 40);
+        trigger(TestCluster.ALPHA, 40);
         for (int i = 1; i <= 6; i++)
         {
-            awaitQuestion(41);
+            awaitRequest(41);
             answer(ResponseCode.UNKNOWN_MARKET);
-            awaitQuestion(1);
+            awaitRequest(1);
             answer(ResponseCode.OK);
             pass(2);
             assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
@@ -150,12 +152,12 @@ class SnapshotReplicatorTest
     @Test
     void shouldReportPersistentLackOfSpaceForSnapshot()
     {
-        cue(TestCluster.ALPHA, 40);
+        trigger(TestCluster.ALPHA, 40);
         for (int i = 1; i <= 6; i++)
         {
-            awaitQuestion(41);
+            awaitRequest(41);
             answer(ResponseCode.OK); // The journal lacks nothing.
-            awaitQuestion(1);
+            awaitRequest(1);
             offer(1L << 50);
             pass(2);
             assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
@@ -167,42 +169,42 @@ class SnapshotReplicatorTest
     @Test
     void shouldReportNothingWhenNoSnapshotExists()
     {
-        cue(TestCluster.ALPHA, 40);
-        awaitQuestion(41);
+        trigger(TestCluster.ALPHA, 40);
+        awaitRequest(41);
         answer(ResponseCode.OK);
-        awaitQuestion(1);
+        awaitRequest(1);
         answer(ResponseCode.UNKNOWN_MARKET); // Retention has deleted the first frames.
         pass(20_000);
 
-        assertEquals(2, asked.size());
+        assertEquals(2, requests.size());
         assertEquals(List.of(), errors);
     }
 
-    private void awaitQuestion(final long fromTxid)
+    private void awaitRequest(final long fromTxid)
     {
-        final int before = asked.size();
-        for (int i = 0; i < 100_000 && asked.size() == before; i++)
+        final int before = requests.size();
+        for (int i = 0; i < 100_000 && requests.size() == before; i++)
         {
             pass(1);
         }
 
-        assertEquals(fromTxid, asked.get(asked.size() - 1).fromTxid());
+        assertEquals(fromTxid, requests.get(requests.size() - 1).fromTxid());
     }
 
     @Test
     void shouldRequestSnapshotForMissingEntriesAndThenNewerSnapshot()
     {
-        cue(TestCluster.ALPHA, 40);
+        trigger(TestCluster.ALPHA, 40);
         pass(2);
-        assertEquals(TestCluster.ALPHA, asked.get(0).toNodeId());
-        assertEquals(41, asked.get(0).fromTxid());
+        assertEquals(TestCluster.ALPHA, requests.get(0).toNodeId());
+        assertEquals(41, requests.get(0).fromTxid());
         answer(ResponseCode.OK);
         pass(3);
-        assertEquals(1, asked.get(1).fromTxid());
+        assertEquals(1, requests.get(1).fromTxid());
         answer(ResponseCode.OK);
         pass(20_000);
 
-        assertEquals(2, asked.size());
+        assertEquals(2, requests.size());
         assertEquals(List.of(), errors);
     }
 
@@ -226,10 +228,10 @@ class SnapshotReplicatorTest
             }
         }
 
-        cue(TestCluster.ALPHA, 40);
+        trigger(TestCluster.ALPHA, 40);
         for (int i = 1; i <= 6; i++)
         {
-            awaitQuestion(41);
+            awaitRequest(41);
             offer(stored.totalLength(), stored.headSha256(), true);
             pass(2);
             assertEquals(i < 4 ? 0 : 1, errors.size(), errors::toString);
@@ -241,20 +243,20 @@ class SnapshotReplicatorTest
     @Test
     void shouldNotRequestSnapshotAsSoleReplica()
     {
-        cue(TestCluster.BETA, 0);
+        trigger(TestCluster.BETA, 0);
         pass(2);
 
-        assertEquals(List.of(), asked);
+        assertEquals(List.of(), requests);
     }
 
     @Test
     void shouldRequestSnapshotFromCurrentStandbyAsOwner()
     {
         sharedStates.get(MARKET).new OwnerAgentWriter().setReplicaNodeId(GAMMA);
-        cue(TestCluster.BETA, 0);
+        trigger(TestCluster.BETA, 0);
         pass(2);
 
-        assertEquals(GAMMA, asked.get(0).toNodeId());
-        assertEquals(1, asked.get(0).fromTxid());
+        assertEquals(GAMMA, requests.get(0).toNodeId());
+        assertEquals(1, requests.get(0).fromTxid());
     }
 }

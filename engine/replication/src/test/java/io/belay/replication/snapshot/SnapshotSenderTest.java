@@ -60,7 +60,7 @@ class SnapshotSenderTest
         return sent.lastResponse();
     }
 
-    private SnapshotResponse askAnew(final long fromTxid, final long offset, final Sha256 name)
+    private SnapshotResponse askInNewSession(final long fromTxid, final long offset, final Sha256 name)
     {
         session++;
 
@@ -70,9 +70,9 @@ class SnapshotSenderTest
     @Test
     void shouldAnswerUnknownMarketWhenItHasNeitherASnapshotNorTheFrames()
     {
-        assertEquals(ResponseCode.UNKNOWN_MARKET, askAnew(899, 0, null).code());
+        assertEquals(ResponseCode.UNKNOWN_MARKET, askInNewSession(899, 0, null).code());
         TestSnapshots.store(store, 500, new byte[100]);
-        assertEquals(ResponseCode.UNKNOWN_MARKET, askAnew(501, 0, null).code());
+        assertEquals(ResponseCode.UNKNOWN_MARKET, askInNewSession(501, 0, null).code());
 
         final SnapshotRequest other = new SnapshotRequest(
             2, NODE, MARKET_ID + 1, TestSnapshots.EPOCH, 1, 72, ++session, 0, 2000, 5000, null);
@@ -83,17 +83,17 @@ class SnapshotSenderTest
     void shouldRequireSnapshotWhenOnlyControlEntriesBeforeFirstFrameAreDeleted()
     {
         markets.firstRetainedTxid = 1;
-        assertFalse(askAnew(1, 0, null).areFramesDeleted());
+        assertFalse(askInNewSession(1, 0, null).areFramesDeleted());
         TestSnapshots.store(store, 500, new byte[100]);
-        assertFalse(askAnew(1, 0, null).areFramesDeleted());
+        assertFalse(askInNewSession(1, 0, null).areFramesDeleted());
 
         markets.deletedEntriesSummary = TestSnapshots.headAlone(0);
-        assertTrue(askAnew(1, 0, null).areFramesDeleted(), "they were retired before the source's own history began");
+        assertTrue(askInNewSession(1, 0, null).areFramesDeleted(), "they were retired before the source's own history began");
         markets.deletedEntriesSummary = null;
         markets.isTruncatedBeforeFirstFrame = true;
-        assertTrue(askAnew(1, 0, null).areFramesDeleted());
-        assertFalse(askAnew(2, 0, null).areFramesDeleted(), "who holds the first frame holds what is before it");
-        assertEquals(ResponseCode.OK, askAnew(501, 0, null).code());
+        assertTrue(askInNewSession(1, 0, null).areFramesDeleted());
+        assertFalse(askInNewSession(2, 0, null).areFramesDeleted(), "a node with the first frame has the entries before it");
+        assertEquals(ResponseCode.OK, askInNewSession(501, 0, null).code());
     }
 
     /** An older release would mistake the head for an application snapshot, and {@code restore} would then write no data. */
@@ -102,17 +102,17 @@ class SnapshotSenderTest
     {
         markets.firstRetainedTxid = 501;
         markets.deletedEntriesSummary = TestSnapshots.headAlone(500);
-        assertEquals(ResponseCode.UNKNOWN_MARKET, askAnew(500, 0, Sha256.OF_NOTHING).code(), "it lacks frame 500");
-        assertEquals(0, askAnew(501, 0, null).totalLength());
-        final SnapshotResponse response = askAnew(501, 0, Sha256.OF_NOTHING);
+        assertEquals(ResponseCode.UNKNOWN_MARKET, askInNewSession(500, 0, Sha256.OF_NOTHING).code(), "it lacks frame 500");
+        assertEquals(0, askInNewSession(501, 0, null).totalLength());
+        final SnapshotResponse response = askInNewSession(501, 0, Sha256.OF_NOTHING);
         assertEquals(500, response.txid());
         assertEquals(response.headLength(), response.totalLength());
-        assertEquals(response.headSha256(), askAnew(501, 100, response.headSha256()).headSha256());
-        assertEquals(100, sent.lastResponse().offset(), "it goes on where it was broken off");
+        assertEquals(response.headSha256(), askInNewSession(501, 100, response.headSha256()).headSha256());
+        assertEquals(100, sent.lastResponse().offset(), "the transfer resumes at the same offset");
 
         markets.deletedEntriesSummary = TestSnapshots.headAlone(0);
-        assertEquals(ResponseCode.OK, askAnew(1, 0, null).code());
-        assertTrue(sent.lastResponse().totalLength() > 0, "where there was no frame, a snapshot of nothing is right");
+        assertEquals(ResponseCode.OK, askInNewSession(1, 0, null).code());
+        assertTrue(sent.lastResponse().totalLength() > 0, "without frames, an empty snapshot is valid");
     }
 
     @Test
@@ -120,10 +120,10 @@ class SnapshotSenderTest
     {
         TestSnapshots.store(store, 500, new byte[100]);
         markets.isReplica = false;
-        assertEquals(ResponseCode.NOT_STANDBY, askAnew(1, 0, null).code());
+        assertEquals(ResponseCode.NOT_STANDBY, askInNewSession(1, 0, null).code());
         markets.isReplica = true;
         markets.fenceEpoch = TestSnapshots.EPOCH + 1;
-        final SnapshotResponse response = askAnew(1, 0, null);
+        final SnapshotResponse response = askInNewSession(1, 0, null);
         assertEquals(ResponseCode.NOT_STANDBY, response.code());
         assertEquals(TestSnapshots.EPOCH + 1, response.epoch());
     }
@@ -133,10 +133,10 @@ class SnapshotSenderTest
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[100]);
 
-        assertEquals(ResponseCode.BAD_FRAME, askAnew(1, 10, null).code());
-        assertEquals(ResponseCode.BAD_FRAME, askAnew(1, -1, snapshot.headSha256()).code());
-        assertEquals(ResponseCode.BAD_FRAME, askAnew(-1, 0, null).code());
-        assertEquals(ResponseCode.BAD_FRAME, askAnew(1, snapshot.totalLength() + 1, snapshot.headSha256()).code());
+        assertEquals(ResponseCode.BAD_FRAME, askInNewSession(1, 10, null).code());
+        assertEquals(ResponseCode.BAD_FRAME, askInNewSession(1, -1, snapshot.headSha256()).code());
+        assertEquals(ResponseCode.BAD_FRAME, askInNewSession(-1, 0, null).code());
+        assertEquals(ResponseCode.BAD_FRAME, askInNewSession(1, snapshot.totalLength() + 1, snapshot.headSha256()).code());
         assertEquals(ResponseCode.BAD_FRAME, ask(new SnapshotRequest(
             2, NODE, MARKET_ID, TestSnapshots.EPOCH, 1, 72, ++session, 0, 0, 5000, null)).code());
         assertEquals(ResponseCode.BAD_FRAME, ask(new SnapshotRequest(
@@ -147,7 +147,7 @@ class SnapshotSenderTest
     void shouldAnswerBadFrameWhenTheWindowIsMovedBeyondWhatWasSent()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
-        askAnew(1, 0, null);
+        askInNewSession(1, 0, null);
 
         assertEquals(ResponseCode.BAD_FRAME, ask(request(2, 1, 20_000, snapshot.headSha256())).code());
     }
@@ -156,17 +156,17 @@ class SnapshotSenderTest
     void shouldRespondServerInternalAndSurviveReadFailure() throws IOException
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
-        assertEquals(ResponseCode.OK, askAnew(1, 0, null).code());
+        assertEquals(ResponseCode.OK, askInNewSession(1, 0, null).code());
         try (Stream<Path> files = Files.walk(directory))
         {
             Files.write(files.filter((path) -> path.toString().endsWith(".snapshot")).findFirst().orElseThrow(), new byte[6000]);
         }
 
         final StoredSnapshot snapshot = store.list(MARKET_ID).get(0);
-        assertEquals(ResponseCode.SERVER_INTERNAL, askAnew(1, 5500, snapshot.headSha256()).code());
+        assertEquals(ResponseCode.SERVER_INTERNAL, askInNewSession(1, 5500, snapshot.headSha256()).code());
         assertEquals(1, errors.size());
         TestSnapshots.store(store, 600, new byte[10]);
-        assertEquals(600, askAnew(501, 0, null).txid());
+        assertEquals(600, askInNewSession(501, 0, null).txid());
     }
 
     @Test
@@ -178,13 +178,13 @@ class SnapshotSenderTest
             Files.delete(files.filter((path) -> path.toString().endsWith(".snapshot")).findFirst().orElseThrow());
         }
 
-        assertEquals(ResponseCode.SERVER_INTERNAL, askAnew(1, 0, null).code());
+        assertEquals(ResponseCode.SERVER_INTERNAL, askInNewSession(1, 0, null).code());
     }
 
     @Test
     void shouldRespondOkWithoutBytesWhenFramesSuffice()
     {
-        final SnapshotResponse response = askAnew(900, 0, null);
+        final SnapshotResponse response = askInNewSession(900, 0, null);
 
         assertEquals(ResponseCode.OK, response.code());
         assertTrue(response.isCaughtUp());
@@ -196,7 +196,7 @@ class SnapshotSenderTest
     void shouldSendAWindowAndNoMoreUntilItMoves()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
-        askAnew(1, 0, null);
+        askInNewSession(1, 0, null);
         assertEquals(5, sent.chunks.size());
         assertEquals(0, sender.doWork(0));
         ask(request(2, 1, 2000, snapshot.headSha256()));
@@ -224,8 +224,8 @@ class SnapshotSenderTest
     void shouldRestartTransferForNewSession()
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
-        askAnew(1, 0, null);
-        askAnew(1, 1500, snapshot.headSha256());
+        askInNewSession(1, 0, null);
+        askInNewSession(1, 1500, snapshot.headSha256());
 
         assertEquals(1500, sent.responses.get(5).offset());
         assertEquals(session, sent.responses.get(5).session());
@@ -237,7 +237,7 @@ class SnapshotSenderTest
     {
         final StoredSnapshot snapshot = TestSnapshots.store(store, 500, new byte[50_000]);
 
-        assertEquals(500, askAnew(1, 1500, UNKNOWN).txid());
+        assertEquals(500, askInNewSession(1, 1500, UNKNOWN).txid());
         assertEquals(0, sent.responses.get(0).offset());
         assertEquals(snapshot.headSha256(), sent.responses.get(0).headSha256());
     }
@@ -259,7 +259,7 @@ class SnapshotSenderTest
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
         sent.chunkLengthMax = 300;
-        askAnew(1, 0, null);
+        askInNewSession(1, 0, null);
 
         assertEquals(17, sent.chunks.size());
         assertEquals(200, sent.chunks.get(16).length);
@@ -276,7 +276,7 @@ class SnapshotSenderTest
 
         sender.doWork(0);
         assertEquals(2, sender.transferCount());
-        assertTrue(sent.responses.stream().noneMatch((response) -> 4 == response.toNodeId()), "there is no room for the third");
+        assertTrue(sent.responses.stream().noneMatch((response) -> 4 == response.toNodeId()), "the third exceeds the limit");
         assertEquals(10, sent.responses.size());
         for (int i = 2; i < 10; i++)
         {
@@ -319,7 +319,7 @@ class SnapshotSenderTest
     void shouldRetainSnapshotBeingSentUntilClosed() throws IOException
     {
         TestSnapshots.store(store, 500, new byte[50_000]);
-        askAnew(1, 0, null);
+        askInNewSession(1, 0, null);
         for (int txid = 501; txid <= 503; txid++)
         {
             TestSnapshots.store(store, txid, new byte[10]);

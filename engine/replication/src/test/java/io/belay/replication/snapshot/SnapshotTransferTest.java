@@ -42,9 +42,9 @@ class SnapshotTransferTest
     {
         assertEquals(FetchState.STORED, nodes.receiver.state(), () -> what + ": " + nodes.receiver.failureReason());
         final StoredSnapshot snapshot = nodes.receiver.snapshot();
-        assertEquals(List.of(snapshot), nodes.askerStore.list(MARKET_ID), what);
-        assertArrayEquals(bytes, TestSnapshots.bytes(nodes.askerStore, snapshot), what);
-        assertNull(nodes.askerStore.resume(MARKET_ID), what);
+        assertEquals(List.of(snapshot), nodes.requesterStore.list(MARKET_ID), what);
+        assertArrayEquals(bytes, TestSnapshots.bytes(nodes.requesterStore, snapshot), what);
+        assertNull(nodes.requesterStore.resume(MARKET_ID), what);
         assertEquals(List.of(), nodes.errors, what);
     }
 
@@ -53,14 +53,14 @@ class SnapshotTransferTest
     {
         final TwoNodes nodes = nodes();
         nodes.isForeign = (head) -> 500 == head.numbers().txid();
-        nodes.startAsker();
+        nodes.startRequester();
         nodes.fetch(100);
 
         assertEquals(FetchState.GIVEN_UP, nodes.run(STEPS_MAX));
         assertTrue(nodes.receiver.failureReason().contains("its history has diverged"), nodes.receiver.failureReason());
-        assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
-        assertNull(nodes.askerStore.resume(MARKET_ID), "nothing to go on with");
-        assertTrue(nodes.toAsker.offeredBytes < BYTES.length / 2, "sent: " + nodes.toAsker.offeredBytes);
+        assertEquals(List.of(), nodes.requesterStore.list(MARKET_ID));
+        assertNull(nodes.requesterStore.resume(MARKET_ID), "there is nothing to resume");
+        assertTrue(nodes.toRequester.offeredBytes < BYTES.length / 2, "sent: " + nodes.toRequester.offeredBytes);
     }
 
     @Test
@@ -69,7 +69,7 @@ class SnapshotTransferTest
         final TwoNodes nodes = nodes();
         final boolean[] isGivenUp = new boolean[1];
         nodes.isForeign = (head) -> isGivenUp[0];
-        nodes.startAsker();
+        nodes.startRequester();
         nodes.fetch(100);
         while (nodes.receiver.receivedLength() < BYTES.length / 2)
         {
@@ -78,7 +78,7 @@ class SnapshotTransferTest
 
         isGivenUp[0] = true;
         assertEquals(FetchState.GIVEN_UP, nodes.run(STEPS_MAX));
-        assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
+        assertEquals(List.of(), nodes.requesterStore.list(MARKET_ID));
     }
 
     @Test
@@ -90,7 +90,7 @@ class SnapshotTransferTest
 
         assertStored(nodes, BYTES, "clean");
         final MarketHistory history = new MarketHistory(MARKET_ID);
-        nodes.askerStore.head(nodes.receiver.snapshot()).restore(history);
+        nodes.requesterStore.head(nodes.receiver.snapshot()).restore(history);
         assertEquals(502, history.lastPosition());
         assertEquals(500, history.lastTxid());
         assertEquals(TestSnapshots.EPOCH, history.lastEpoch());
@@ -107,12 +107,12 @@ class SnapshotTransferTest
         final TwoNodes nodes = nodes();
         nodes.fetch(100);
         nodes.run(STEPS_MAX);
-        final long before = nodes.toAsker.offeredBytes;
+        final long before = nodes.toRequester.offeredBytes;
         nodes.fetch(100);
         nodes.run(STEPS_MAX);
 
         assertStored(nodes, BYTES, "twice");
-        assertTrue(nodes.toAsker.offeredBytes - before <= TwoNodes.RECEIVER_CONFIG.windowLength() + 8_000);
+        assertTrue(nodes.toRequester.offeredBytes - before <= TwoNodes.RECEIVER_CONFIG.windowLength() + 8_000);
     }
 
     @Test
@@ -126,7 +126,7 @@ class SnapshotTransferTest
             for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isTerminal(); i++)
             {
                 disturb(nodes.toSource, random);
-                disturb(nodes.toAsker, random);
+                disturb(nodes.toRequester, random);
                 nodes.step();
             }
 
@@ -167,21 +167,21 @@ class SnapshotTransferTest
             while (delivered < messages && !nodes.receiver.state().isTerminal())
             {
                 delivered += nodes.toSource.deliver(nodes.sourceAdapter, nodes.nowNs) ? 1 : 0;
-                delivered += nodes.toAsker.deliver(nodes.askerAdapter, nodes.nowNs) ? 1 : 0;
+                delivered += nodes.toRequester.deliver(nodes.requesterAdapter, nodes.nowNs) ? 1 : 0;
                 nodes.work();
             }
 
             isLast = nodes.receiver.state().isTerminal();
-            final long before = nodes.toAsker.offeredBytes;
+            final long before = nodes.toRequester.offeredBytes;
             final long received = nodes.receiver.receivedLength();
             nodes.toSource.messages.clear();
-            nodes.toAsker.messages.clear();
+            nodes.toRequester.messages.clear();
             nodes.sender.close();
             nodes.startSource();
             nodes.run(STEPS_MAX);
 
             assertStored(nodes, BYTES, "broken at message " + messages);
-            assertTrue(isLast || nodes.toAsker.offeredBytes - before < BYTES.length - received + 40_000,
+            assertTrue(isLast || nodes.toRequester.offeredBytes - before < BYTES.length - received + 40_000,
                 "not begun again at message " + messages);
             messages++;
         }
@@ -201,13 +201,13 @@ class SnapshotTransferTest
             nodes.run(steps);
             isLast = nodes.receiver.state().isTerminal();
             final long received = nodes.receiver.receivedLength();
-            nodes.crashAsker();
-            final long before = nodes.toAsker.offeredBytes;
+            nodes.crashRequester();
+            final long before = nodes.toRequester.offeredBytes;
             nodes.fetch(100);
             nodes.run(STEPS_MAX);
 
             assertStored(nodes, BYTES, "crashed after step " + steps);
-            assertTrue(nodes.toAsker.offeredBytes - before < BYTES.length - received + 40_000 || isLast,
+            assertTrue(nodes.toRequester.offeredBytes - before < BYTES.length - received + 40_000 || isLast,
                 "begun again after step " + steps);
             crashes++;
         }
@@ -225,14 +225,14 @@ class SnapshotTransferTest
             nodes.fetch(100);
             for (int i = 0; i < STEPS_MAX && !nodes.receiver.state().isTerminal(); i++)
             {
-                disturb(nodes.toAsker, random);
-                final int dice = random.nextInt(100);
-                if (0 == dice)
+                disturb(nodes.toRequester, random);
+                final int choice = random.nextInt(100);
+                if (0 == choice)
                 {
-                    nodes.crashAsker();
+                    nodes.crashRequester();
                     nodes.fetch(100);
                 }
-                else if (1 == dice)
+                else if (1 == choice)
                 {
                     nodes.startSource();
                 }
@@ -257,8 +257,8 @@ class SnapshotTransferTest
         assertTrue(nodes.receiver.receivedLength() > 10_000);
         nodes.sender.close(); // A sender keeps its snapshot open, so only a restart of the source releases it.
         nodes.startSource();
-        nodes.toAsker.messages.clear();
-        final long before = nodes.toAsker.offeredBytes;
+        nodes.toRequester.messages.clear();
+        final long before = nodes.toRequester.offeredBytes;
         final byte[] newer = TestSnapshots.random(6, BYTES.length);
         for (int txid = 600; txid <= 602; txid++)
         {
@@ -267,7 +267,7 @@ class SnapshotTransferTest
         nodes.run(STEPS_MAX);
 
         assertStored(nodes, newer, "changed");
-        final long sentBytes = nodes.toAsker.offeredBytes - before;
+        final long sentBytes = nodes.toRequester.offeredBytes - before;
         assertTrue(sentBytes < BYTES.length + 40_000, "noticed only at the end: " + sentBytes);
         assertEquals(602, nodes.receiver.snapshot().txid());
     }
@@ -314,8 +314,8 @@ class SnapshotTransferTest
         assertEquals(FetchState.GIVEN_UP, nodes.receiver.state());
         assertTrue(nodes.receiver.failureReason().contains("failed 4 times"), nodes.receiver.failureReason());
         assertTrue(nodes.receiver.failureReason().contains("SHA-256"), nodes.receiver.failureReason());
-        assertEquals(List.of(), nodes.askerStore.list(MARKET_ID));
-        assertNull(nodes.askerStore.resume(MARKET_ID));
+        assertEquals(List.of(), nodes.requesterStore.list(MARKET_ID));
+        assertNull(nodes.requesterStore.resume(MARKET_ID));
     }
 
     @Test
@@ -342,7 +342,7 @@ class SnapshotTransferTest
                     access.write(value ^ 1);
                 }
             }
-            nodes.crashAsker();
+            nodes.crashRequester();
             nodes.fetch(100);
             nodes.run(STEPS_MAX);
 

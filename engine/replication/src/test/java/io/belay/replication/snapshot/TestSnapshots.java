@@ -15,9 +15,7 @@ import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Snapshots to send: made of a market's history and of bytes at random.
- */
+/** Creates snapshots with a fixed market history and random content. */
 public final class TestSnapshots
 {
     public static final long MARKET_ID = 0x7123_4567_89AB_CDEFL;
@@ -27,7 +25,7 @@ public final class TestSnapshots
     {
     }
 
-    /** What control entries before a frame come to. */
+    /** Returns a head without application state, which only summarises the entries up to a txid. */
     public static SnapshotHead headAlone(final long txid)
     {
         return SnapshotHead.ofEntries(history(txid), txid + 2, txid, 71);
@@ -72,7 +70,7 @@ public final class TestSnapshots
         }
     }
 
-    /** The application's bytes. */
+    /** Returns the application's part of a snapshot. */
     public static byte[] bytes(final SnapshotStore store, final StoredSnapshot snapshot)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[(int)snapshot.bytesLength()]);

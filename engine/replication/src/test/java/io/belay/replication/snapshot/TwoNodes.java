@@ -13,13 +13,11 @@ import io.belay.transfer.FetchState;
 import io.belay.transfer.ReceiverConfig;
 import io.belay.transfer.SenderConfig;
 
-/**
- * A node that has snapshots and one that wants them, on one thread with a clock of their own.
- */
+/** A node that has snapshots and a node that requests them, on one thread with a simulated clock. */
 public final class TwoNodes
 {
     public static final int SOURCE = 1;
-    public static final int ASKER = 2;
+    public static final int REQUESTER = 2;
     public static final long MILLISECOND_NS = 1_000_000;
     public static final SenderConfig SENDER_CONFIG = new SenderConfig(4096, 64 << 10, 4, 3, 30_000 * MILLISECOND_NS);
     public static final ReceiverConfig RECEIVER_CONFIG = new ReceiverConfig(
@@ -28,15 +26,15 @@ public final class TwoNodes
     public final FakeMarkets markets = new FakeMarkets();
     public final List<Throwable> errors = new ArrayList<>();
     public final Wire toSource = new Wire(20);
-    public final Wire toAsker = new Wire(20);
-    /** What the asker finds to be of another history than its own. */
+    public final Wire toRequester = new Wire(20);
+    /** Decides whether the requester treats a snapshot as belonging to a diverged log. */
     public Predicate<SnapshotHead> isForeign = (head) -> false;
     public SnapshotStore sourceStore;
-    public SnapshotStore askerStore;
+    public SnapshotStore requesterStore;
     public SnapshotSender sender;
     public SnapshotReceiver receiver;
     public SnapshotAdapter sourceAdapter;
-    public SnapshotAdapter askerAdapter;
+    public SnapshotAdapter requesterAdapter;
     public long nowNs = 77;
     private final Path directory;
     private long nextSession = 1_000;
@@ -45,9 +43,9 @@ public final class TwoNodes
     {
         this.directory = directory;
         sourceStore = openStore("source");
-        askerStore = openStore("asker");
+        requesterStore = openStore("asker");
         startSource();
-        startAsker();
+        startRequester();
     }
 
     private SnapshotStore openStore(final String name)
@@ -55,31 +53,31 @@ public final class TwoNodes
         return FileSnapshotStore.open(new SnapshotConfig(directory.resolve(name), 2, 0), errors::add);
     }
 
-    /** A life of the source, after whatever happened to the last one. */
+    /** Starts or restarts the source. */
     public void startSource()
     {
         final SnapshotPublisher publisher = new SnapshotPublisher();
-        publisher.add(ASKER, toAsker);
+        publisher.add(REQUESTER, toRequester);
         sender = new SnapshotSender(SOURCE, sourceStore, markets, publisher, SENDER_CONFIG, errors::add);
         sourceAdapter = new SnapshotAdapter(sender, null);
     }
 
-    public void startAsker()
+    public void startRequester()
     {
         final SnapshotPublisher publisher = new SnapshotPublisher();
         publisher.add(SOURCE, toSource);
         nextSession += 1_000_000;
-        receiver = new SnapshotReceiver(ASKER, 72, nextSession, askerStore, isForeign, publisher, RECEIVER_CONFIG);
-        askerAdapter = new SnapshotAdapter(null, receiver);
+        receiver = new SnapshotReceiver(REQUESTER, 72, nextSession, requesterStore, isForeign, publisher, RECEIVER_CONFIG);
+        requesterAdapter = new SnapshotAdapter(null, receiver);
     }
 
-    /** The process is gone without a word; what it had in its files is there. */
-    public void crashAsker()
+    /** Kills and restarts the requester. Messages in flight are lost, and its files are kept. */
+    public void crashRequester()
     {
         toSource.messages.clear();
-        toAsker.messages.clear();
-        askerStore = openStore("asker");
-        startAsker();
+        toRequester.messages.clear();
+        requesterStore = openStore("asker");
+        startRequester();
     }
 
     public void fetch(final long fromTxid)
@@ -87,7 +85,7 @@ public final class TwoNodes
         receiver.fetch(SOURCE, TestSnapshots.MARKET_ID, TestSnapshots.EPOCH, fromTxid, nowNs);
     }
 
-    /** Everybody works once and the clock moves on. */
+    /** Delivers one message in each direction, runs both nodes once, and advances the clock. */
     public void step()
     {
         deliver();
@@ -97,7 +95,7 @@ public final class TwoNodes
     public void deliver()
     {
         toSource.deliver(sourceAdapter, nowNs);
-        toAsker.deliver(askerAdapter, nowNs);
+        toRequester.deliver(requesterAdapter, nowNs);
     }
 
     public void work()

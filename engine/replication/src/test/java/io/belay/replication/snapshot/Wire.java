@@ -5,9 +5,7 @@ import java.util.ArrayDeque;
 import io.belay.transport.QueuedOutboundStream;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * One way between two nodes: messages in order, as bytes, until something happens to them.
- */
+/** A bounded one-way stream between two nodes. A test can inspect and change the messages in flight. */
 public final class Wire extends QueuedOutboundStream
 {
     public static final int MESSAGE_LENGTH_MAX = 8192;
@@ -18,7 +16,7 @@ public final class Wire extends QueuedOutboundStream
 
     public Wire(final int capacity)
     {
-        super(0); // Snapshots are only offered.
+        super(0); // Snapshot transfer only uses offer, never claim.
         this.capacity = capacity;
     }
 
@@ -35,7 +33,7 @@ public final class Wire extends QueuedOutboundStream
         offeredBytes += message.length;
     }
 
-    /** Hands over the first message; false when there is none. */
+    /** Delivers the first message, or returns false if there is none. */
     public boolean deliver(final SnapshotAdapter adapter, final long nowNs)
     {
         final byte[] message = messages.pollFirst();

@@ -52,10 +52,10 @@ class ChangeTest
     }
 
     /** Returns the operator's confirmations that the newest EpochStart records. */
-    private static String saidByOperator(final TestNode node)
+    private static String operatorFlags(final TestNode node)
     {
         final EpochStartDecoder start = new EpochStartDecoder();
-        final String[] said = {""};
+        final String[] flags = {""};
         try (JournalReader reader = node.journal.newReader(1))
         {
             reader.poll((sequence, buffer, offset, length) ->
@@ -64,14 +64,14 @@ class ChangeTest
                     MarketId.of(BTC) == Entry.marketId(buffer, offset))
                 {
                     start.wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-                    said[0] = "lossAccepted=" + start.lossAccepted() + " vouched=" + start.vouched();
+                    flags[0] = "lossAccepted=" + start.lossAccepted() + " vouched=" + start.vouched();
                 }
 
                 return true;
             }, Integer.MAX_VALUE);
         }
 
-        return said[0];
+        return flags[0];
     }
 
     private static void assertAnswer(final String expected, final String answer)
@@ -204,7 +204,7 @@ class ChangeTest
 
         assertAnswer("DONE W=1", alpha.command(Command.ASSIGN, BTC, "", false, true));
         assertEquals("DURABLE W=1", alpha.append(BTC, "b"));
-        assertEquals("lossAccepted=F vouched=T", saidByOperator(alpha));
+        assertEquals("lossAccepted=F vouched=T", operatorFlags(alpha));
     }
 
     /** A former replica has entries that both current replicas have since lost. */
@@ -226,7 +226,7 @@ class ChangeTest
         assertAnswer("this node has nothing, 'alpha' does not respond, 'gamma' txid 2 of epoch ", refused);
 
         assertAnswer("'beta' nothing", gamma.command(Command.PROMOTE, BTC, "gamma", true, false));
-        assertEquals("lossAccepted=T vouched=F", saidByOperator(gamma));
+        assertEquals("lossAccepted=T vouched=F", operatorFlags(gamma));
         assertEquals("DURABLE W=1", gamma.append(BTC, "c"));
         assertEquals(List.of("1:a", "2:b", "3:c"), gamma.frames(BTC));
     }
@@ -252,7 +252,7 @@ class ChangeTest
     {
         final PeerPublisher fromGamma = new PeerPublisher(TestNodes.GAMMA, TestNodes.BETA,
             gamma.peerStreamTo(TestNodes.BETA));
-        passOn(fromGamma);
+        sendPass(fromGamma);
         nodes.pass(TestNodes.SECOND_NS);
 
         assertEquals(OwnerState.FOLLOWING, beta.view(BTC).state());
@@ -266,13 +266,13 @@ class ChangeTest
         nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true);
         beta.client.command(Command.PROMOTE, MarketId.of(BTC), "beta", false, false);
         nodes.step();
-        passOn(new PeerPublisher(TestNodes.GAMMA, TestNodes.BETA, gamma.peerStreamTo(TestNodes.BETA)));
+        sendPass(new PeerPublisher(TestNodes.GAMMA, TestNodes.BETA, gamma.peerStreamTo(TestNodes.BETA)));
         nodes.runUntil(() -> !beta.client.answers.isEmpty());
 
         assertAnswer("DONE W=1", beta.client.answers.get(0));
     }
 
-    private void passOn(final PeerPublisher publisher)
+    private void sendPass(final PeerPublisher publisher)
     {
         publisher.pass(4711, MarketId.of(BTC), alpha.view(BTC).epoch(), alpha.view(BTC).position(), 0, 0);
     }
@@ -375,19 +375,19 @@ class ChangeTest
         beta.start();
         nodes.runUntil(() -> OwnerState.LIVE == beta.view(BTC).state());
         assertAnswer("DONE W=2", beta.command(Command.HANDOVER, BTC, TestNodes.ALPHA));
-        assertEquals("alpha/beta", keepersWhenRefused(beta));
+        assertEquals("alpha/beta", placementWhenRefused(beta));
 
         assertAnswer("DONE W=2", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
         assertAnswer("DONE W=2", alpha.command(Command.HANDOVER, BTC, TestNodes.GAMMA));
         assertAnswer("DONE W=2", gamma.command(Command.ASSIGN, BTC, TestNodes.BETA));
-        assertEquals("gamma/beta", keepersWhenRefused(beta));
+        assertEquals("gamma/beta", placementWhenRefused(beta));
     }
 
-    private static String keepersWhenRefused(final TestNode node)
+    private static String placementWhenRefused(final TestNode node)
     {
         assertAnswer("REFUSED", node.command(Command.HANDOVER, BTC, TestNodes.ALPHA));
 
-        return node.client.keepers.get(node.client.keepers.size() - 1);
+        return node.client.placements.get(node.client.placements.size() - 1);
     }
 
     @Test

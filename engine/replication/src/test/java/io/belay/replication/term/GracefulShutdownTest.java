@@ -51,11 +51,11 @@ class GracefulShutdownTest
     }
 
     /** Shuts down a node, and returns how long that took. */
-    private long leave(final TestNode node)
+    private long shutDown(final TestNode node)
     {
         final long startNs = nodes.nowNs;
-        node.leave();
-        nodes.runUntil(node::hasLeft);
+        node.beginShutdown();
+        nodes.runUntil(node::isShutdownComplete);
         node.kill();
 
         return nodes.nowNs - startNs;
@@ -71,7 +71,7 @@ class GracefulShutdownTest
     {
         live(0, 0);
 
-        assertTrue(leave(alpha) < TestCluster.HEARTBEAT_NS);
+        assertTrue(shutDown(alpha) < TestCluster.HEARTBEAT_NS);
         assertEquals(OwnerState.FOLLOWING, beta.view(BTC).state());
     }
 
@@ -82,7 +82,7 @@ class GracefulShutdownTest
         beta.kill();
         nodes.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
 
-        assertTrue(leave(alpha) < TestCluster.HEARTBEAT_NS);
+        assertTrue(shutDown(alpha) < TestCluster.HEARTBEAT_NS);
     }
 
     /** An earlier release treats market id 0 as an unknown market. */
@@ -92,12 +92,12 @@ class GracefulShutdownTest
         live(0, AFTER_NS);
         beta.kill();
         final Pipe.Receiver receiver = alpha.peerStreamTo(TestNodes.BETA).listen(null);
-        alpha.leave();
+        alpha.beginShutdown();
         nodes.step();
         final byte[] word = receiver.takeAll().stream()
             .filter((message) -> PassDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0)).findFirst()
             .orElseThrow();
-        assertTrue(!alpha.hasLeft());
+        assertTrue(!alpha.isShutdownComplete());
 
         final UnsafeBuffer answer = new UnsafeBuffer(new byte[64]);
         final HandoverAnswerEncoder encoder = new HandoverAnswerEncoder();
@@ -109,7 +109,7 @@ class GracefulShutdownTest
         nodes.step();
         nodes.step();
 
-        assertTrue(alpha.hasLeft());
+        assertTrue(alpha.isShutdownComplete());
     }
 
     /** Each node asks the other to take over, and both exit. */
@@ -117,10 +117,10 @@ class GracefulShutdownTest
     void shouldStopImmediatelyWhenBothNodesShutDown()
     {
         live(0, AFTER_NS);
-        alpha.leave();
-        beta.leave();
+        alpha.beginShutdown();
+        beta.beginShutdown();
         final long startNs = nodes.nowNs;
-        nodes.runUntil(() -> alpha.hasLeft() && beta.hasLeft());
+        nodes.runUntil(() -> alpha.isShutdownComplete() && beta.isShutdownComplete());
         assertTrue(nodes.nowNs - startNs < TestCluster.HEARTBEAT_NS);
         alpha.kill();
         beta.kill();
@@ -139,11 +139,11 @@ class GracefulShutdownTest
         live(degradeAfterMs * 1_000_000, failoverAfterMs * 1_000_000);
         for (int i = 0; i < 3; i++)
         {
-            assertTrue(leave(beta) < AFTER_NS);
+            assertTrue(shutDown(beta) < AFTER_NS);
             assertEquals("DURABLE W=1", alpha.append(BTC, "b"));
             beta.start();
             awaitPair(alpha);
-            assertTrue(leave(alpha) < AFTER_NS);
+            assertTrue(shutDown(alpha) < AFTER_NS);
             assertEquals("DURABLE W=1", beta.append(BTC, "c"));
             alpha.start();
             awaitPair(beta);
@@ -161,7 +161,7 @@ class GracefulShutdownTest
     void shouldNotFailBackMarketThatOperatorMoved()
     {
         live(0, AFTER_NS);
-        leave(alpha);
+        shutDown(alpha);
         alpha.start();
         awaitPair(beta);
         assertEquals("DONE W=2 ", beta.command(Command.HANDOVER, BTC, TestNodes.ALPHA));
@@ -178,10 +178,10 @@ class GracefulShutdownTest
     void shouldFailBackEvenIfPeerRestartsFirst()
     {
         live(0, AFTER_NS);
-        leave(alpha);
+        shutDown(alpha);
         alpha.start();
         awaitPair(beta);
-        leave(beta);
+        shutDown(beta);
         beta.start();
         awaitPair(alpha);
         nodes.pass(10 * TestNodes.SECOND_NS);
@@ -194,7 +194,7 @@ class GracefulShutdownTest
     void shouldNotFailBackMarketThatWasNotHandedOver()
     {
         live(0, AFTER_NS);
-        alpha.leave();
+        alpha.beginShutdown();
         alpha.step();
         beta.step();
         alpha.kill();
@@ -211,8 +211,8 @@ class GracefulShutdownTest
     void shouldExcludeStoppingNodeFromQuorum()
     {
         live(0, AFTER_NS);
-        alpha.leave();
-        nodes.runUntil(alpha::hasLeft);
+        alpha.beginShutdown();
+        nodes.runUntil(alpha::isShutdownComplete);
         nodes.pass(5 * TestNodes.SECOND_NS);
 
         assertEquals("DURABLE W=1", beta.append(BTC, "b"));
@@ -226,7 +226,7 @@ class GracefulShutdownTest
         live(0, AFTER_NS);
         assertEquals("DONE W=2 ", alpha.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
 
-        assertTrue(leave(alpha) < AFTER_NS);
+        assertTrue(shutDown(alpha) < AFTER_NS);
         assertEquals("DURABLE W=1", nodes.node(TestNodes.GAMMA).append(BTC, "b"));
     }
 
@@ -240,7 +240,7 @@ class GracefulShutdownTest
         }
 
         live(0, AFTER_NS);
-        leave(alpha);
+        shutDown(alpha);
 
         nodes.markets.forEach((market) -> assertEquals("DURABLE W=1", beta.append(market.name(), "b")));
     }
@@ -253,7 +253,7 @@ class GracefulShutdownTest
         {
             reset(2);
             live(0, AFTER_NS);
-            alpha.leave();
+            alpha.beginShutdown();
             for (int i = 0; i < steps; i++)
             {
                 nodes.nowNs += 1_000_000;

@@ -32,7 +32,7 @@ class MissingOwnerDetectorTest
     private static final int BEATS_OF_TIMEOUT = 10;
 
     private final TestEntries entries = new TestEntries(MARKET);
-    private final SharedMarketStates.SharedState.JournalAgentWriter notes;
+    private final SharedMarketStates.SharedState.JournalAgentWriter journalState;
     private final Pipe toBeta = new Pipe();
     private final Pipe.Receiver beta = toBeta.listen(null);
     private final OwnerFixture alpha;
@@ -42,7 +42,7 @@ class MissingOwnerDetectorTest
     MissingOwnerDetectorTest()
     {
         alpha = new OwnerFixture(BEAT_NS, BEATS_OF_TIMEOUT * BEAT_NS, () -> nowNs);
-        notes = alpha.sharedStates.get(MARKET).new JournalAgentWriter();
+        journalState = alpha.sharedStates.get(MARKET).new JournalAgentWriter();
         alpha.nodes.connect(TestCluster.BETA, toBeta);
         final Pipe wal = new Pipe();
         alpha.links.add(new OwnerLink(
@@ -61,9 +61,9 @@ class MissingOwnerDetectorTest
 
         market = alpha.markets.add(
             new MarketDefinition("BTC-USD", MARKET, TestCluster.BETA, TestCluster.ALPHA, 2, 0), history);
-        notes.publishChain(history.chain());
-        notes.follow(TestCluster.BETA, BETAS);
-        notes.setIdle(false);
+        journalState.publishChain(history.chain());
+        journalState.follow(TestCluster.BETA, BETAS);
+        journalState.setIdle(false);
     }
 
     private static void take(final MarketHistory history, final UnsafeBuffer entry)
@@ -78,7 +78,7 @@ class MissingOwnerDetectorTest
             nowNs += BEAT_NS;
             if (isHeard)
             {
-                notes.onHeartbeat();
+                journalState.onHeartbeat();
             }
 
             market.doPeriodicWork(nowNs);

@@ -10,7 +10,7 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.SharedMarketStates;
 import org.agrona.concurrent.NanoClock;
 
-/** The owner's side of node alpha without its agents: markets, and what they need to live. */
+/** The owner-side objects of node alpha, without its agents. */
 public final class OwnerFixture
 {
     public final SharedMarketStates sharedStates = new SharedMarketStates();

@@ -177,7 +177,7 @@ class OwnerLeaseTest
             TestNode::kill,
             (owner) -> nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true),
             (owner) -> owner.client.command(Command.HANDOVER, MarketId.of(BTC), "beta", false, false),
-            TestNode::leave);
+            TestNode::beginShutdown);
         for (final Consumer<TestNode> disturbance : disturbances)
         {
             assertEquals(timeToTakeOver(false, delayMs * MS, disturbance), timeToTakeOver(true, delayMs * MS, disturbance));

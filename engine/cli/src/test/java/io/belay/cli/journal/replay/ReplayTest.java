@@ -37,11 +37,11 @@ class ReplayTest
     private Path directory;
 
     private final WalEntries btc = new WalEntries("BTC-USD");
-    private final Taking target = new Taking();
+    private final RecordingTarget target = new RecordingTarget();
     private TestJournal journal;
 
     /** A target that records frames. A test can make it apply back pressure or fail. */
-    private static final class Taking implements ReplayTarget
+    private static final class RecordingTarget implements ReplayTarget
     {
         private final List<Long> txids = new ArrayList<>();
         private int refusals;

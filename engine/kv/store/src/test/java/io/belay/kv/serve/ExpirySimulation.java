@@ -34,7 +34,7 @@ final class ExpirySimulation
 
     private static final long STEP_MS = 5;
     private static final long SLEEP_MS = 50;
-    /** A replica sends another frame after this time, and a standby's replica acts in place of the owner's after that one. */
+    /** A replica sends another frame after RETRY_MS. The standby's replica acts for the owner's after STANDBY_DELAY_MS. */
     private static final long RETRY_MS = 250 + SLEEP_MS;
     private static final long STANDBY_DELAY_MS = 1_000 + SLEEP_MS;
     private static final long STATUS_INTERVAL_MS = 100;
@@ -139,7 +139,7 @@ final class ExpirySimulation
         void start()
         {
             maintenance = new StoreMaintenance(CONFIG, shard.store, shard.applier, outbox, -++sequence, nowNs());
-            shard.tell(maintenance::onResult);
+            shard.setListener(maintenance::onResult);
             hasCaughtUp = false;
         }
 

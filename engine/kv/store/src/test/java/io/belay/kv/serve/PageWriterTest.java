@@ -55,7 +55,7 @@ class PageWriterTest
             pages.add(page(TestPage.read(kind, ReadKind.SCAN == kind ? resume : "", ReadKind.SCAN == kind ? "" : resume)
                 .keysOnly(keysOnly)));
             resume = pages.get(pages.size() - 1).resume();
-            assertTrue(pages.size() < 1_000, "it does not get on");
+            assertTrue(pages.size() < 1_000, "the pages make no progress");
         }
         while (!resume.isEmpty());
 

@@ -35,7 +35,7 @@ class StoreMaintenanceTest
     @BeforeEach
     void listen()
     {
-        shard.tell(storeMaintenance::onResult);
+        shard.setListener(storeMaintenance::onResult);
     }
 
     private void pass(final long ms)

@@ -42,7 +42,7 @@ class StoreReplicaDirectoryTest
 
     @TempDir
     private Path directory;
-    private final List<String> words = new ArrayList<>();
+    private final List<String> logged = new ArrayList<>();
     private final List<byte[]> uncommitted = new ArrayList<>();
     private StoreReplicaDirectory folder;
     private LmdbStore file;
@@ -55,7 +55,7 @@ class StoreReplicaDirectoryTest
     void open() throws IOException
     {
         folder = new StoreReplicaDirectory(
-            new ProcessConfig("alpha", directory, "", directory, List.of(), List.of(CONFIG)), CONFIG, Runnable::run, words::add);
+            new ProcessConfig("alpha", directory, "", directory, List.of(), List.of(CONFIG)), CONFIG, Runnable::run, logged::add);
         file = folder.open();
         shard = new TestShard(file);
     }
@@ -78,7 +78,7 @@ class StoreReplicaDirectoryTest
         open();
         assertEquals(0, shard.state.txid());
         assertTrue(Files.exists(directory.resolve("stock.aside").resolve(LmdbStore.DATA_FILE)));
-        assertTrue(words.toString().contains(why), words::toString);
+        assertTrue(logged.toString().contains(why), logged::toString);
     }
 
     @Test
@@ -104,8 +104,8 @@ class StoreReplicaDirectoryTest
         open();
 
         assertEquals("a value to be found", shard.get("a"));
-        assertFalse(Files.exists(directory.resolve("stock.aside")) || Files.exists(attempts), words::toString);
-        assertFalse(words.toString().contains("inconclusive"), words::toString);
+        assertFalse(Files.exists(directory.resolve("stock.aside")) || Files.exists(attempts), logged::toString);
+        assertFalse(logged.toString().contains("inconclusive"), logged::toString);
     }
 
     /** LMDB asserts that the page after a leaf is a leaf too, and aborts the process otherwise. */

@@ -55,7 +55,7 @@ class StoreServerTest implements StoreServer.Replica
     private static final String ADDRESS = "127.0.0.1:40123";
 
     private final MemoryStreams streams = new MemoryStreams(512 << 10, 1376);
-    private final InboundStream heard = streams.inbound(CHANNEL, REQUESTS, SourceListener.NONE);
+    private final InboundStream serverInput = streams.inbound(CHANNEL, REQUESTS, SourceListener.NONE);
     private final OutboundStream requests = streams.outbound(CHANNEL, REQUESTS);
     private final InboundStream answers = streams.inbound(CHANNEL, ANSWERS, SourceListener.NONE);
     private final TestShard shard = new TestShard(new MemoryStore());
@@ -66,7 +66,7 @@ class StoreServerTest implements StoreServer.Replica
     private final StoreServer server =
         new StoreServer(shard.store, storeMaintenance, new HeatSampler(true),
             (endpoint, streamId) -> streams.outbound(CHANNEL, streamId), this, 0);
-    private final List<String> said = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
     private boolean isReady = true;
     private boolean isLocal = true;
     private boolean isAwaited;
@@ -128,7 +128,7 @@ class StoreServerTest implements StoreServer.Replica
     void begin()
     {
         first = shard.put("a", "1");
-        shard.tell((result) ->
+        shard.setListener((result) ->
         {
             server.onResult(result);
             storeMaintenance.onResult(result);
@@ -138,7 +138,7 @@ class StoreServerTest implements StoreServer.Replica
     private void work()
     {
         storeMaintenance.beginCycle(true, nowNs, shard.nowMs());
-        server.poll(heard, isLocal, nowNs);
+        server.poll(serverInput, isLocal, nowNs);
         isAwaited = server.respond(nowNs);
         storeMaintenance.doWork(false);
     }
@@ -147,10 +147,10 @@ class StoreServerTest implements StoreServer.Replica
     private List<String> cycle()
     {
         work();
-        said.clear();
+        received.clear();
         answers.poll(this::onMessage, 1_000);
 
-        return List.copyOf(said);
+        return List.copyOf(received);
     }
 
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
@@ -160,16 +160,16 @@ class StoreServerTest implements StoreServer.Replica
         if (KvPageDecoder.TEMPLATE_ID == header.templateId())
         {
             final TestPage page = TestPage.of(buffer, offset, length);
-            said.add(page.code() + " at " + (page.timestamp() - first) + " " + page.items());
+            received.add(page.code() + " at " + (page.timestamp() - first) + " " + page.items());
         }
         else if (KvStatusDecoder.TEMPLATE_ID == header.templateId())
         {
-            said.add("ready " + new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header).ready());
+            received.add("ready " + new KvStatusDecoder().wrapAndApplyHeader(buffer, offset, header).ready());
         }
         else if (KvAnswerDecoder.TEMPLATE_ID == header.templateId())
         {
             final KvAnswerDecoder answer = new KvAnswerDecoder().wrapAndApplyHeader(buffer, offset, header);
-            said.add(
+            received.add(
                 "ticket " + answer.ticket() + " " + answer.code() + " count " + answer.count() + " key " + answer.keyLength());
         }
 

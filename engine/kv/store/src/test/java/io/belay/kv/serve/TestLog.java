@@ -16,7 +16,7 @@ import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Holds what is appended until a test commits it, or loses it. */
+/** Queues appended frames until a test commits or drops them. */
 final class TestLog implements LogAppender
 {
     final Deque<byte[]> frames = new ArrayDeque<>();
@@ -45,7 +45,7 @@ final class TestLog implements LogAppender
     @Override
     public void poll(final Listener listener)
     {
-        // Upkeep goes by what is applied.
+        // Maintenance reacts to applied frames, not to outcomes.
     }
 
     @Override
@@ -60,7 +60,7 @@ final class TestLog implements LogAppender
         return isOpen ? "" : "no owner";
     }
 
-    /** Answers the kinds of the frames. */
+    /** Applies all queued frames, and returns their kinds. */
     List<UpkeepKind> commit(final TestShard shard)
     {
         final List<UpkeepKind> kinds = new ArrayList<>();

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** A KvPage, decoded. Its items are keys with what has come of their values. */
+/** A decoded KvPage. Each item is a key and the part of its value that the page contains. */
 record TestPage(KvCode code, long timestamp, List<Map.Entry<String, String>> items, String resume)
 {
     static TestPage of(final DirectBuffer buffer, final int offset, final int length)
@@ -48,7 +48,7 @@ record TestPage(KvCode code, long timestamp, List<Map.Entry<String, String>> ite
             .toList(), TestCommand.text(part));
     }
 
-    /** Of all that there is, with values, as the copy has it. Its fields may still be changed. */
+    /** Encodes an applied read with values and no limit on the count. Its fields may still be changed. */
     static KvReadEncoder read(final ReadKind kind, final String from, final String to)
     {
         return new KvReadEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())

@@ -359,7 +359,8 @@ class ApplierModelTest
             StoreStream.verify(tables, TestShard.MARKET_ID);
             final TestShard shard = new TestShard(tables);
             log.subList((int)shard.state.txid, log.size())
-                .forEach((logged) -> assertEquals(logged.response, shard.decide(logged.frame.byteArray(), logged.hlc)));
+                .forEach((logged) ->
+                    assertEquals(logged.response, shard.applyWithoutFlush(logged.frame.byteArray(), logged.hlc)));
             shard.store.flush();
 
             return shard;

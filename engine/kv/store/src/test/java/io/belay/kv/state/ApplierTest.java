@@ -76,7 +76,7 @@ class ApplierTest
         final long clock = shard.put("a", "0");
         final byte[] first = new TestCommand().expect("a", clock).put("a", "1").frame(7, clock);
         final List<String> answers = new ArrayList<>();
-        shard.tell((result) -> answers.add(result.code() + "+" + (result.timestamp() - clock)));
+        shard.setListener((result) -> answers.add(result.code() + "+" + (result.timestamp() - clock)));
 
         shard.apply(TestCommand.bundle(List.of(first, new TestCommand().expect("a", clock).put("a", "2").frame(8, clock),
             FOREIGN, new byte[0], first, TestCommand.putting("b", "3").frame(9, clock))));
@@ -295,8 +295,8 @@ class ApplierTest
     void shouldAcknowledgeBufferedPutAndShowItToNextRead()
     {
         shard.upkeep(UpkeepKind.CAPACITY, 1 << 20);
-        final long first = shard.decide(TestCommand.putting("a", "1").frame(8, 0), TestShard.FIRST_HLC).timestamp();
-        shard.decide(TestCommand.putting("a", "2").frame(9, 0), TestShard.FIRST_HLC);
+        final long first = shard.applyWithoutFlush(TestCommand.putting("a", "1").frame(8, 0), TestShard.FIRST_HLC).timestamp();
+        shard.applyWithoutFlush(TestCommand.putting("a", "2").frame(9, 0), TestShard.FIRST_HLC);
 
         assertNull(tables.get(Table.CURRENT, TestCommand.bytes("a")));
         assertEquals(List.of("1", "2"), List.of(shard.get("a", first), shard.get("a")));
@@ -316,7 +316,7 @@ class ApplierTest
                 final int length = List.of(0, 1_960, 2_000, 4_060, 33_000).get(random.nextInt(random.nextInt(5) + 1));
                 final byte[] frame = new TestCommand().add(OpKind.PUT, "k".repeat(1 + random.nextInt(20)),
                     "v".repeat(length + random.nextInt(20)), random.nextInt(2)).frame(i, early.state.clock());
-                assertEquals(early.apply(frame), late.decide(frame, TestShard.FIRST_HLC));
+                assertEquals(early.apply(frame), late.applyWithoutFlush(frame, TestShard.FIRST_HLC));
                 late.store.flushSome(random.nextInt(2));
             }
 

@@ -23,7 +23,7 @@ final class Format3Workload
         random = new Random(seed);
     }
 
-    /** Returns the timestamp of the next frame. It stands still at times, and jumps as at a failover. */
+    /** Returns the timestamp of the next frame. It sometimes repeats, and sometimes jumps as at a failover. */
     long nextHlc()
     {
         hlc += Hlc.of(0 == random.nextInt(100) ? 3_000 : random.nextInt(3), 0);

@@ -41,7 +41,7 @@ class FormatUpgradeTest
     {
         final MessageDigest hash = MessageDigest.getInstance("SHA-256");
         final Set<ResultCode> codes = EnumSet.noneOf(ResultCode.class);
-        shard.tell((result) ->
+        shard.setListener((result) ->
         {
             codes.add(result.code());
             hash.update((result.code() + " " + result.timestamp() + " " + result.count() + " " + TestCommand.text(result.key()))
@@ -50,10 +50,10 @@ class FormatUpgradeTest
         final Format3Workload workload = new Format3Workload(1);
         for (int i = 1; i <= 10_000; i++)
         {
-            shard.decide(workload.nextFrame(shard.state.clock), workload.nextHlc());
+            shard.applyWithoutFlush(workload.nextFrame(shard.state.clock), workload.nextHlc());
             if (0 == i % 500)
             {
-                Format3Workload.newFrames(shard.state.clock).forEach((frame) -> shard.decide(frame, shard.state.hlc));
+                Format3Workload.newFrames(shard.state.clock).forEach((frame) -> shard.applyWithoutFlush(frame, shard.state.hlc));
                 hash.update(shard.snapshot());
             }
         }
@@ -140,7 +140,7 @@ class FormatUpgradeTest
         private void catchUp()
         {
             log.subList((int)shard.state.txid, log.size())
-                .forEach((frame) -> assertEquals(frame.response, shard.decide(frame.bytes.byteArray(), frame.hlc)));
+                .forEach((frame) -> assertEquals(frame.response, shard.applyWithoutFlush(frame.bytes.byteArray(), frame.hlc)));
         }
     }
 

@@ -106,7 +106,7 @@ class LockTest
         final CommandId oldest = fixture.lock(new TestCommand().add(OpKind.READ_RANGE, "b", "d", 0));
         fixture.lock(new TestCommand().expect("c", 0));
         final List<Lock> met = new ArrayList<>();
-        shard.tell((result) -> met.add(result.lock()));
+        shard.setListener((result) -> met.add(result.lock()));
 
         final Response response = fixture.apply(shard.frameOf(putting("d", "2").put("c", "2").put("a", "2")));
 

@@ -13,7 +13,7 @@ import io.belay.kv.wire.Keys;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Tables on the heap, for tests and the simulator. {@link #crash} takes back what was not committed. */
+/** Tables on the heap, for tests and the simulator. */
 public final class MemoryStore implements OrderedStore
 {
     private final Map<Table, MemoryCursor> tables = new EnumMap<>(Table.class);
@@ -27,11 +27,11 @@ public final class MemoryStore implements OrderedStore
     private static final class MemoryCursor implements Tables.Cursor
     {
         private final NavigableMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
-        private Map.Entry<byte[], byte[]> place;
+        private Map.Entry<byte[], byte[]> current;
 
         private boolean at(final Map.Entry<byte[], byte[]> entry)
         {
-            place = entry;
+            current = entry;
             return null != entry;
         }
 
@@ -56,25 +56,25 @@ public final class MemoryStore implements OrderedStore
         @Override
         public boolean next()
         {
-            return at(entries.higherEntry(place.getKey()));
+            return at(entries.higherEntry(current.getKey()));
         }
 
         @Override
         public boolean previous()
         {
-            return at(entries.lowerEntry(place.getKey()));
+            return at(entries.lowerEntry(current.getKey()));
         }
 
         @Override
         public DirectBuffer key()
         {
-            return new UnsafeBuffer(place.getKey());
+            return new UnsafeBuffer(current.getKey());
         }
 
         @Override
         public DirectBuffer value()
         {
-            return new UnsafeBuffer(place.getValue());
+            return new UnsafeBuffer(current.getValue());
         }
     }
 
@@ -117,7 +117,7 @@ public final class MemoryStore implements OrderedStore
         undo.clear();
     }
 
-    /** Whoever used it is gone, and the next one begins at the last commit. */
+    /** Imitates a crash by rolling back to the last commit. */
     public void crash()
     {
         while (!undo.isEmpty())

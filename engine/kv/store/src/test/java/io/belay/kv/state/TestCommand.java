@@ -26,7 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Makes the frames of a shard. A character of a key or a value is one byte, so that text sorts as keys do. */
+/** Encodes the frames of a shard. Each character of a key or value is one byte, so that strings sort as keys do. */
 public final class TestCommand
 {
     public static final long SESSION = 7;
@@ -189,7 +189,7 @@ public final class TestCommand
         return frame;
     }
 
-    /** Of any parts, and any number of them. */
+    /** Encodes a KvBundle, without validating the parts or their number. */
     public static byte[] bundle(final List<byte[]> parts)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();

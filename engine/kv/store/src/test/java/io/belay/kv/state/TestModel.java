@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a store should do, in the simplest way: it keeps every version for ever. It does not model the TTL clock, but reads that
- * of a replica that has just applied the same frame.
+ * A reference model of the store that keeps every version forever. It does not model the TTL clock, but reads that of a replica
+ * that has just applied the same frame.
  */
 final class TestModel
 {
@@ -38,7 +38,7 @@ final class TestModel
         upgradedAt = timestamp;
     }
 
-    /** Null when it has no value. */
+    /** Returns null if the key has no value at the timestamp. */
     StoredValue get(final String key, final long at)
     {
         final Map.Entry<Long, StoredValue> newest = keys.containsKey(key) ? keys.get(key).floorEntry(at) : null;
@@ -71,7 +71,7 @@ final class TestModel
         }
     }
 
-    /** The first key at which what it has read is so no more; null for none. */
+    /** Returns the first key of the command's read set that has changed, or null. */
     String conflict(final TestCommand command, final long start, final long now)
     {
         for (final TestCommand.Op op : command.ops)

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** A store with its applier, which a test gives frames. */
+/** A store and its applier, to which a test passes frames directly. */
 public final class TestShard
 {
     public static final long MARKET_ID = MarketId.of("stock");
@@ -49,7 +49,7 @@ public final class TestShard
     {
         store = new VersionedStore(tables, MARKET_ID);
         state = store.state();
-        applier = new Applier(store, this::onVerdict);
+        applier = new Applier(store, this::onResult);
         hlc = Math.max(FIRST_HLC, state.hlc);
         epoch = Math.max(1, state.epoch);
     }
@@ -69,19 +69,19 @@ public final class TestShard
         epoch = next;
     }
 
-    private void onVerdict(final CommandResult result)
+    private void onResult(final CommandResult result)
     {
         response = new Response(result.code(), result.timestamp(), result.count(), TestCommand.text(result.key()),
             IntStream.range(0, result.sums().capacity() / Long.BYTES).mapToObj(result::sum).toList());
         listener.accept(result);
     }
 
-    public void tell(final Consumer<CommandResult> next)
+    public void setListener(final Consumer<CommandResult> next)
     {
         listener = next;
     }
 
-    /** For the frames from now on. */
+    /** Advances the timestamp of the following frames. */
     public void passMs(final long ms)
     {
         hlc += Hlc.of(ms, 0);
@@ -92,17 +92,17 @@ public final class TestShard
         return Hlc.millis(hlc);
     }
 
-    /** Null when the frame is passed over. */
+    /** Returns null if the frame is skipped. */
     public Response apply(final byte[] frame, final long at)
     {
-        final Response answer = decide(frame, at);
+        final Response result = applyWithoutFlush(frame, at);
         store.flush();
 
-        return answer;
+        return result;
     }
 
-    /** Its puts may still wait. */
-    Response decide(final byte[] frame, final long at)
+    /** Applies a frame without flushing the write buffer. */
+    Response applyWithoutFlush(final byte[] frame, final long at)
     {
         response = null;
         applier.apply(epoch, state.txid + 2, state.txid + 1, at, new UnsafeBuffer(frame), 0, frame.length);
@@ -115,7 +115,7 @@ public final class TestShard
         return apply(frame, hlc);
     }
 
-    /** As a new command that has started now. */
+    /** Applies a new command that starts at the store's clock. */
     public Response apply(final TestCommand command)
     {
         return apply(frameOf(command));
@@ -191,13 +191,13 @@ public final class TestShard
 
     public long put(final String key, final String value)
     {
-        final Response answer = apply(TestCommand.putting(key, value));
-        assertEquals(ResultCode.DONE, answer.code());
+        final Response result = apply(TestCommand.putting(key, value));
+        assertEquals(ResultCode.DONE, result.code());
 
-        return answer.timestamp();
+        return result.timestamp();
     }
 
-    /** Null when it has no value. */
+    /** Returns null if the key has no value at the timestamp. */
     public String get(final String key, final long at)
     {
         final DirectBuffer version = store.get(TestCommand.bytes(key), at);
@@ -210,7 +210,7 @@ public final class TestShard
         return get(key, state.clock);
     }
 
-    /** All of its state, and so by the digest all that it holds. */
+    /** Describes the shard's state, including the digest of its contents. */
     public String summary()
     {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[2 * ShardState.LENGTH + KvStateExtensionDecoder.BLOCK_LENGTH]);

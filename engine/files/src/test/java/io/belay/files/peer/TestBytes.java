@@ -7,14 +7,14 @@ import java.util.Random;
 import io.belay.journal.Sha256;
 import org.agrona.DirectBuffer;
 
-/** Bytes for files, and damage for messages. */
-public final class Noise
+/** Generates file contents, and corrupts files and messages. */
+public final class TestBytes
 {
-    private Noise()
+    private TestBytes()
     {
     }
 
-    /** The same ones for the same length. */
+    /** Returns pseudo-random bytes that depend only on the length. */
     public static byte[] bytes(final int length)
     {
         final byte[] bytes = new byte[length];
@@ -23,8 +23,8 @@ public final class Noise
         return bytes;
     }
 
-    /** A copy that differs in its last bit. */
-    public static byte[] spoilt(final byte[] bytes)
+    /** Returns a copy with one bit of the last byte flipped. */
+    public static byte[] corrupted(final byte[] bytes)
     {
         final byte[] copy = bytes.clone();
         copy[copy.length - 1] ^= 1;
@@ -45,7 +45,7 @@ public final class Noise
         return bytes;
     }
 
-    /** Prints its seed; {@code -Dbelay.test.seed=…} repeats a run. */
+    /** Returns a random source, and prints its seed. {@code -Dbelay.test.seed=N} selects another seed. */
     public static Random random(final String of)
     {
         final long seed = Long.getLong("belay.test.seed", 1);
@@ -54,7 +54,7 @@ public final class Noise
         return new Random(seed);
     }
 
-    /** Cut, longer, or with a few other bytes: often those at which numbers turn. */
+    /** Returns a copy with a few bytes overwritten, mostly with boundary values. Some copies are also truncated or extended. */
     public static byte[] mangled(final byte[] bytes, final Random random)
     {
         final byte[] copy = Arrays.copyOf(bytes, 0 == random.nextInt(5) ? 1 + random.nextInt(bytes.length + 8) : bytes.length);

@@ -22,8 +22,8 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
-/** The first member of a group, of which only driver and archive run. Its clock is behind, as if the wall clock had been set. */
-final class Store implements AutoCloseable
+/** The media driver and archive of one coordinator. Their clock is an hour behind, as if the wall clock had been changed. */
+final class CoordinatorArchive implements AutoCloseable
 {
     private static final EpochClock CLOCK = () -> System.currentTimeMillis() - TimeUnit.HOURS.toMillis(1);
 
@@ -31,24 +31,24 @@ final class Store implements AutoCloseable
     private final GroupMembers members = Group.onFreePorts(3);
     private final GroupMembers.Member self = members.all().get(0);
     private final CoordinatorDirectory directory;
-    private final CoordinatorContexts parts;
+    private final CoordinatorContexts contexts;
     private final Aeron aeron;
     private final Archive archive;
     private final AeronArchive client;
-    private final RecordingLog list;
+    private final RecordingLog recordingLog;
 
-    Store(final Path path)
+    CoordinatorArchive(final Path path)
     {
         directory = opened(CoordinatorDirectory.open(path, members, self));
-        parts = new CoordinatorContexts(members, self, directory, CommonContext.generateRandomDirName(), CLOCK,
+        contexts = new CoordinatorContexts(members, self, directory, CommonContext.generateRandomDirName(), CLOCK,
             () -> new SleepingMillisIdleStrategy(1), Thread::new, (error) -> {});
-        opened(MediaDriver.launch(parts.driver()));
-        aeron = opened(AeronStreams.connect(parts.client(), (error) -> {}, (cause) -> {})).aeron();
-        archive = opened(Archive.launch(parts.archive()));
-        client = opened(AeronArchive.connect(parts.archiveClient(aeron)));
+        opened(MediaDriver.launch(contexts.driver()));
+        aeron = opened(AeronStreams.connect(contexts.client(), (error) -> {}, (cause) -> {})).aeron();
+        archive = opened(Archive.launch(contexts.archive()));
+        client = opened(AeronArchive.connect(contexts.archiveClient(aeron)));
         IoUtil.ensureDirectoryExists(directory.cluster().toFile(), "cluster");
-        list = opened(new RecordingLog(directory.cluster().toFile(), true));
-        list.appendTerm(record(), 0, 0, 0);
+        recordingLog = opened(new RecordingLog(directory.cluster().toFile(), true));
+        recordingLog.appendTerm(record(), 0, 0, 0);
     }
 
     private <T extends AutoCloseable> T opened(final T part)
@@ -58,9 +58,9 @@ final class Store implements AutoCloseable
         return part;
     }
 
-    CoordinatorContexts parts()
+    CoordinatorContexts contexts()
     {
-        return parts;
+        return contexts;
     }
 
     Aeron aeron()
@@ -78,47 +78,46 @@ final class Store implements AutoCloseable
         return client;
     }
 
-    /** Which of its recordings is what. The log of one term is there from the beginning. */
-    RecordingLog list()
+    /** Returns the recording log, which initially lists one term. */
+    RecordingLog recordingLog()
     {
-        return list;
+        return recordingLog;
     }
 
-    /**
-     * @return the last recording, of two.
-     */
+    /** Records the snapshots of the service and the consensus module, and returns the recording id of the latter. */
     long snapshot(final long position)
     {
-        list.appendSnapshot(record(), 0, 0, position, 0, 0);
+        recordingLog.appendSnapshot(record(), 0, 0, position, 0, 0);
         final long ofModule = record();
-        list.appendSnapshot(ofModule, 0, 0, position, 0, ConsensusModule.Configuration.SERVICE_ID);
+        recordingLog.appendSnapshot(ofModule, 0, 0, position, 0, ConsensusModule.Configuration.SERVICE_ID);
 
         return ofModule;
     }
 
-    /** An empty one. */
+    /** Creates an empty recording, and returns its id. */
     private long record()
     {
         final int count = CoordinatorRejoin.recordings(client).size();
         try (ExclusivePublication source = client.addRecordedExclusivePublication("aeron:ipc?term-length=64k", 1))
         {
-            Await.until("a recording", () -> source.isConnected() && CoordinatorRejoin.recordings(client).size() > count);
+            Await.until("the recording starts",
+                () -> source.isConnected() && CoordinatorRejoin.recordings(client).size() > count);
         }
 
         final long id = CoordinatorRejoin.recordings(client).get(count);
-        Await.until("its end", () -> AeronArchive.NULL_POSITION != client.getStopPosition(id));
+        Await.until("the recording stops", () -> AeronArchive.NULL_POSITION != client.getStopPosition(id));
 
         return id;
     }
 
-    RaftLogCompactor keeper(final CoordinatorService service, final AeronArchive.Context context, final NanoClock clock)
+    RaftLogCompactor compactor(final CoordinatorService service, final AeronArchive.Context context, final NanoClock clock)
     {
         return new RaftLogCompactor(service, null, () -> false, directory, context, clock);
     }
 
-    CoordinatorRejoin comeback()
+    CoordinatorRejoin rejoin()
     {
-        return new CoordinatorRejoin(members, self, directory, parts, aeron);
+        return new CoordinatorRejoin(members, self, directory, contexts, aeron);
     }
 
     @Override

@@ -14,12 +14,10 @@ import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/**
- * A node that takes the parts of a snapshot as it likes: in order, none, or with some of them lost.
- */
-final class FakeIntake
+/** A node that receives the chunks of a snapshot. A test can make it refuse them, ignore them or lose some. */
+final class FakeSnapshotReceiver
 {
-    final ByteArrayOutputStream taken = new ByteArrayOutputStream();
+    final ByteArrayOutputStream received = new ByteArrayOutputStream();
     final byte[] sha256 = new byte[32];
     final InboundStream requests;
     final OutboundStream responses;
@@ -33,7 +31,7 @@ final class FakeIntake
     private final SnapshotPutDecoder put = new SnapshotPutDecoder();
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer();
 
-    FakeIntake(final MemoryStreams streams)
+    FakeSnapshotReceiver(final MemoryStreams streams)
     {
         requests = streams.inbound("aeron:ipc", 10, new ResponseStreamMonitor());
         responses = streams.outbound("aeron:ipc", 11);
@@ -48,7 +46,7 @@ final class FakeIntake
     {
         put.wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
         putCount++;
-        windowMax = Math.max(windowMax, put.chunkOffset() + put.bytesLength() - taken.size());
+        windowMax = Math.max(windowMax, put.chunkOffset() + put.bytesLength() - received.size());
         if (isSilent || loss.nextInt(100) < lossPercent)
         {
             return true;
@@ -56,38 +54,38 @@ final class FakeIntake
         if (put.correlationId() != correlationId)
         {
             correlationId = put.correlationId();
-            taken.reset();
+            received.reset();
         }
 
-        answer(take());
+        respond(receiveChunk());
 
         return true;
     }
 
-    private SnapshotCode take()
+    private SnapshotCode receiveChunk()
     {
         if (null != refusal)
         {
             return refusal;
         }
-        if (put.chunkOffset() > taken.size())
+        if (put.chunkOffset() > received.size())
         {
             return SnapshotCode.AGAIN;
         }
 
         final boolean isLast = put.chunkOffset() + put.bytesLength() == put.totalLength();
-        if (put.chunkOffset() == taken.size())
+        if (put.chunkOffset() == received.size())
         {
             put.getSha256(sha256, 0, 32);
             final byte[] bytes = new byte[put.bytesLength()];
             put.getBytes(bytes, 0, bytes.length);
-            taken.writeBytes(bytes);
+            received.writeBytes(bytes);
         }
 
         return isLast ? SnapshotCode.STORED : SnapshotCode.RECEIVED;
     }
 
-    private void answer(final SnapshotCode code)
+    private void respond(final SnapshotCode code)
     {
         final SnapshotPutAnswerEncoder encoder = new SnapshotPutAnswerEncoder();
         encoder.wrapAndApplyHeader(staging, 0, new MessageHeaderEncoder())
@@ -95,7 +93,7 @@ final class FakeIntake
             .correlationId(put.correlationId())
             .marketId(put.marketId())
             .txid(put.txid())
-            .nextOffset(taken.size())
+            .nextOffset(received.size())
             .text(null == refusal ? "" : "since I say so");
         if (loss.nextInt(100) >= lossPercent)
         {
