@@ -504,6 +504,7 @@
               junit.jupiter.execution.timeout.threaddump.enabled=true
               junit.jupiter.execution.timeout.mode=disabled_on_debug
               junit.jupiter.execution.parallel.enabled=true
+              junit.jupiter.execution.parallel.config.executor-service=fork_join_pool
               junit.jupiter.execution.parallel.config.strategy=fixed
               junit.jupiter.execution.parallel.config.fixed.parallelism=3
               junit.jupiter.execution.parallel.config.fixed.max-pool-size=3

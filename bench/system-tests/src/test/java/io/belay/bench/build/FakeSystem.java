@@ -37,7 +37,7 @@ final class FakeSystem
         Files.createDirectories(bin());
         for (final String tool : SMALL_TOOLS)
         {
-            Files.createSymbolicLink(bin().resolve(tool), found(tool));
+            executable(bin().resolve(tool), "exec " + found(tool) + " \"$@\"");
         }
 
         for (final String file : List.of(
@@ -188,7 +188,6 @@ final class FakeSystem
         try
         {
             Files.createDirectories(path.getParent());
-            Files.deleteIfExists(path); // It may be a link to a real program.
             Files.writeString(path, text);
         }
         catch (final IOException ex)

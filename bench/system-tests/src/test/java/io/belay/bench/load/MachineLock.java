@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.belay.fixture.ClassArchive;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -52,6 +53,7 @@ public abstract class MachineLock implements BeforeEachCallback, AfterEachCallba
     @Override
     public void beforeEach(final ExtensionContext context) throws IOException
     {
+        ClassArchive.create();
         channel = FileChannel.open(FILE, CREATE, READ, WRITE);
 
         // The first byte is held while waiting, so that no further test can begin ahead of an exclusive test.
