@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A defect in the middle of an owner's step, in a node that nobody closes when it says that it has failed. */
+/** An exception in the owner's duty cycle, in a node that is left open after it has reported the failure. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AgentFailureTest
 {
@@ -38,7 +38,7 @@ class AgentFailureTest
     @TempDir
     private Path directory;
 
-    /** What the owner's agent says first, it cannot say. */
+    /** Throws when the owner agent first logs a message. */
     private static final class Planted extends PrintStream
     {
         private boolean isOver;
@@ -59,7 +59,7 @@ class AgentFailureTest
         }
     }
 
-    /** The client may learn that its node is gone before it sends, or never hear an answer. */
+    /** The client may detect the loss of its node before it sends, or get no response. */
     private void assertNotStored(final Market market)
     {
         try

@@ -75,10 +75,10 @@ class AllocationTest
     @EnumSource(NodeConfig.Threading.class)
     void shouldAllocateNothingPerAppendOnAnyAgentsThread(final NodeConfig.Threading threading)
     {
-        // No file ends while it is measured: preparing the next one is not what an append costs.
+        // A large cycle file avoids a roll during the measurement, which would allocate.
         try (Cluster cluster = Cluster.withDriver(directory)
             .with("belay.journal.cycle.length", "64m").with("belay.replica.timeout", "30s")
-            // Java's selector makes an object of each file descriptor above 127, and a process of tests has many.
+            // Java's selector boxes each file descriptor above 127, and a test JVM has many.
             .with("belay.idle.strategy", "ADAPTIVE").with("belay.threading", threading.name()))
         {
             final RunningNode alpha = cluster.start(ALPHA);
@@ -90,8 +90,8 @@ class AllocationTest
             assertEquals(4, agents.size(), agents::toString);
             final long[] ids = agents.keySet().stream().mapToLong(Long::longValue).toArray();
 
-            // What is loaded, compiled and made to grow once is not what each append costs. The best round of each
-            // agent counts; while one has not had a round without any, it is given another.
+            // Class loading, compilation and buffer growth allocate once. Repeat until each agent has had a round without
+            // allocation.
             final long[] least = new long[ids.length];
             Arrays.fill(least, Long.MAX_VALUE);
             for (int round = 0; round < ROUNDS && Arrays.stream(least).anyMatch((bytes) -> bytes > 0); round++)

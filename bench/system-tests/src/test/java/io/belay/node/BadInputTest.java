@@ -34,9 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Messages that no peer and no client should send, thrown at the streams of a live pair by a stranger.
- */
+/** A third party sends invalid messages to the streams of a live pair. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BadInputTest
 {
@@ -55,7 +53,7 @@ class BadInputTest
     private Market market;
     private int appended;
 
-    /** All that are known, and some that are not. */
+    /** Returns known and unknown template ids. */
     private static int[] templates()
     {
         final int[] templates = new int[0x60];
@@ -136,7 +134,7 @@ class BadInputTest
             JournalContent.of(alpha.directory()).frames(BTC), JournalContent.of(beta.directory()).frames(BTC));
     }
 
-    /** Each kind of defect once: nine of them. */
+    /** Sends nine invalid messages, one of each kind. */
     private void throwDefects(
         final Publication publication,
         final int schemaId,
@@ -158,7 +156,7 @@ class BadInputTest
         send(publication, 500);
         header(blockLength, templateId, 99, 0);
         send(publication, 500);
-        // Well formed, but nothing that is said on this stream.
+        // Well formed, but not valid on this stream.
         buffer.setMemory(0, buffer.capacity(), (byte)0);
         header(foreignBlockLength, foreignTemplateId, foreignSchemaId, 0);
         send(publication, 8 + foreignBlockLength);
@@ -223,7 +221,7 @@ class BadInputTest
             header(bytes[8] & 0x7F, templateId, templateId >= 0xA050 ? 3 : 1, 0);
             if (random.nextBoolean())
             {
-                // About a market that is kept here, wherever a message may name one.
+                // Put a known market id at one of the offsets where messages have one.
                 buffer.putLong(8 + 8 * random.nextInt(4), MarketId.of(BTC), ByteOrder.LITTLE_ENDIAN);
             }
 

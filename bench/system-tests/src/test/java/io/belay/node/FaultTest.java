@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a live pair and its clients do when something that they need goes away.
- */
+/** How a live pair and its clients behave when a component that they need fails. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FaultTest
 {
@@ -105,7 +103,7 @@ class FaultTest
         final int count = appendMany(market);
         cluster.machine().stopDriver();
 
-        // Every append has an outcome, and none is invented; then the client says that it is of no more use.
+        // Each append gets exactly one outcome, and then the client reports that it is unusable.
         awaitOutcomes(client);
         assertEquals(count, outcomes.size());
         assertTrue(outcomes.stream().noneMatch(Outcome::isRefused), outcomes::toString);
@@ -136,7 +134,7 @@ class FaultTest
     @Test
     void shouldTellClientsWhenItStopsInOrder()
     {
-        cluster.with("belay.replica.timeout", "30s"); // Nothing goes wrong, though a busy disk keeps the standby silent.
+        cluster.with("belay.replica.timeout", "30s"); // A busy disk may delay the standby, which must cause no error.
         startPair();
         final BelayClient client = connect();
         final Market market = client.market(BTC);
@@ -147,7 +145,7 @@ class FaultTest
         awaitOutcomes(client);
         assertEquals(count, outcomes.size());
         assertTrue(outcomes.stream().noneMatch(Outcome::isRefused), outcomes::toString);
-        // It may be started again. When all was answered before it stopped, one append more may be needed to miss it.
+        // The node may restart. If no append was in flight when it stopped, the client may need one more to notice.
         Await.until("no append is taken", () ->
         {
             client.poll();

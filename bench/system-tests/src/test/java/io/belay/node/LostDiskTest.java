@@ -26,10 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A node comes back with an empty disk: the other one fills it, whichever of them it is, and nothing acknowledged is
- * lost.
- */
+/** Either node restarts with an empty disk. It is resynchronised from the other, and no acknowledged frame is lost. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LostDiskTest
 {

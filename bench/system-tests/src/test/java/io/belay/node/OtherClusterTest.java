@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Somebody starts a node on the directory of another cluster, whose nodes, markets and epochs have the same names.
- */
+/** Starts a node on the directory of another cluster, which has the same node names, markets and epochs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class OtherClusterTest
@@ -55,7 +53,7 @@ class OtherClusterTest
         assertTrue(outcome.isDurable(), outcome::toString);
     }
 
-    /** A cluster that has lived. */
+    /** Runs a cluster, appends frames, and stops it. */
     private void live(final String name, final int count)
     {
         final RunningNode alpha = start(name);
@@ -77,7 +75,7 @@ class OtherClusterTest
         return cluster.start(ALPHA);
     }
 
-    /** A cluster whose standby was promoted when its owner was gone. */
+    /** Runs a cluster whose standby is promoted while its owner is down. */
     private void liveAndPromoteBeta(final boolean isOldOwnerBack)
     {
         live("there", 2);
@@ -96,7 +94,7 @@ class OtherClusterTest
         cluster.close();
     }
 
-    /** A node of the one cluster is started on the directory of the other one's. */
+    /** Starts a node on its directory from the other cluster. */
     private void assertRefused(final String node) throws IOException
     {
         final Path foreign = directory.resolve("there").resolve(node);

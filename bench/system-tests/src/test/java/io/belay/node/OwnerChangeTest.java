@@ -29,9 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Operators' commands on real nodes: who owns a market changes, and nothing that was acknowledged is lost.
- */
+/** Operator commands change the owner of a market on real nodes, and no acknowledged frame is lost. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class OwnerChangeTest
@@ -145,7 +143,7 @@ class OwnerChangeTest
     @Test
     void shouldGoOnWithoutAnOperatorWhereThatIsConfigured()
     {
-        // Who is late with taking over has given alpha up as a standby before, and without a word.
+        // After a late takeover, beta would already have timed out alpha as its standby, without logging it.
         cluster.with("belay.market.failover.after", "500ms").with("belay.replica.timeout", "4s");
         startPair();
         appendDurably(cluster.connect(ALPHA).market(BTC), "a", 2);
@@ -259,7 +257,7 @@ class OwnerChangeTest
         Change there = atBeta.operator().promote(BTC, false, TIMEOUT_NS);
         while (there.isDone() && 1 == there.w())
         {
-            // A busy machine has kept the owner silent for the 100 ms that it is given: back, and once more.
+            // On a busy machine, the owner did not respond within 100 ms. Hand the market back, and try again.
             awaitPair(beta, alpha);
             final Change undone = atBeta.operator().handOver(BTC, ALPHA, TIMEOUT_NS);
             assertTrue(undone.isDone(), undone::toString);
@@ -295,7 +293,7 @@ class OwnerChangeTest
             {
                 final Change there = atBeta.operator().promote(BTC, false, TIMEOUT_NS);
                 assertTrue(there.isDone(), there::toString);
-                // Refused until the old owner holds all as the standby.
+                // Refused until the old owner has caught up as the standby.
                 Await.until("it is back", () -> atAlpha.operator().promote(BTC, false, TIMEOUT_NS).isDone());
             });
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[8]);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who follows a market at real nodes. */
+/** Readers that follow a market on real nodes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReaderTest
 {
@@ -61,7 +61,7 @@ class ReaderTest
         return new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).markets(BTC);
     }
 
-    /** Frames that say by their last byte which one they are. */
+    /** Appends frames whose last byte is their number. */
     private void append(final int count, final int length)
     {
         for (int i = 0; i < count; i++)

@@ -9,7 +9,7 @@ import java.util.List;
 
 import io.belay.transport.Await;
 
-/** While it is open, the kernel answers a process's every sync and synchronous write with an I/O error, or not at all. */
+/** Uses strace to make a process's fsyncs and positional writes fail or stall, until it is closed. */
 public final class RefusingKernel implements AutoCloseable
 {
     private static final String CALLS = "msync,fsync,fdatasync,pwrite64";
@@ -26,7 +26,7 @@ public final class RefusingKernel implements AutoCloseable
         return attach(pid, directory, "error=EIO");
     }
 
-    /** As a shared disk that stands still: all goes on when this is closed. */
+    /** Stalls the calls until this is closed. */
     public static RefusingKernel holding(final long pid, final Path directory) throws IOException
     {
         return attach(pid, directory, "delay_enter=1000000000"); // Microseconds.
@@ -70,7 +70,7 @@ public final class RefusingKernel implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return ""; // It has said nothing yet.
+            return ""; // strace has printed nothing yet.
         }
     }
 

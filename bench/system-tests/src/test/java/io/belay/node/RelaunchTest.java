@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process in which one node after the other loses its driver, as {@code belay node} begins again each time. */
+/** Successive nodes in one process lose their driver, as when {@code belay node} relaunches its node. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RelaunchTest
 {
@@ -51,7 +51,7 @@ class RelaunchTest
 
             Await.until("nothing is left", () ->
             {
-                System.gc(); // Some mappings are let go by the collector.
+                System.gc(); // Some mappings are only released by the garbage collector.
 
                 return left().isEmpty();
             }, this::left);
@@ -84,7 +84,7 @@ class RelaunchTest
         }
     }
 
-    /** As on a full disk: all is durable then, but for a file that says that it was closed in order. */
+    /** As on a full disk: everything is durable except the marker of the clean stop. */
     @Test
     void shouldBeginAgainWhenOnlyTheMarkOfTheStopIsMissing() throws IOException
     {

@@ -36,7 +36,7 @@ class StalledDriverTest
             final AtomicBoolean stop = new AtomicBoolean();
             final Thread invoker = new Thread(() ->
             {
-                // It answers until a client has come, and never again.
+                // The driver runs only until a client connects.
                 while (!stop.get() && 0 == clients(context))
                 {
                     driver.sharedAgentInvoker().invoke();

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A node whose peer has a name that nobody knows for a while.
- */
+/** A node whose peer's host name temporarily does not resolve. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UnknownHostTest
 {
@@ -35,7 +33,7 @@ class UnknownHostTest
     private Cluster cluster;
     private volatile boolean isKnown;
 
-    /** A driver with a name service of its own. */
+    /** Launches a driver with a scripted name resolver. */
     @BeforeEach
     void start()
     {

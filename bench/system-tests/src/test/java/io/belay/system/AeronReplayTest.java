@@ -45,11 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * A replay over a real media driver, from a real journal, as a shell sees it.
- */
+/** Runs the command that replays a real journal over a real media driver. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Each has a driver of its own, and waits for that most of the time.
+@Execution(ExecutionMode.CONCURRENT) // Each test has its own driver, and mostly waits for it.
 class AeronReplayTest
 {
     private static final long NOW_MS = 1_795_253_400_000L;
@@ -153,13 +151,13 @@ class AeronReplayTest
     void shouldAnswerUnreachableWhenThereIsNoDriver() throws IOException
     {
         journal(1, 1);
-        stop(); // A client that is left alone ends the process.
+        stop(); // An Aeron client that loses its driver would exit the JVM.
         assertEquals(4, replay("aeron:ipc"));
         assertTrue(
             err.toString().contains("replay: no media driver runs in " + driver.aeronDirectoryName()), err.toString());
     }
 
-    /** The driver goes on by its old time when the wall clock is set, and others have a clock of their own. */
+    /** The driver ignores steps of the wall clock, so its time can differ from that of other processes. */
     @Test
     void shouldFindADriverWhoseClockDiffers() throws IOException
     {
@@ -209,7 +207,7 @@ class AeronReplayTest
             "waiting for a subscriber to stream " + STREAM_ID + " of " + SHORT_IPC + "\n"), err::toString);
         try (Subscription subscription = aeron.addSubscription(SHORT_IPC, STREAM_ID))
         {
-            // A few at a time, so that it is always behind: the frames are ten times what the term holds.
+            // Poll slowly to cause back pressure. The frames are ten times the term length.
             Await.until("frames", () -> subscription.poll(handler, 7) >= 0 && received.size() == texts.size());
             thread.join();
         }

@@ -24,12 +24,12 @@ import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Uses each stream that leaves a machine, as a process of its own: appends of a trading process elsewhere, a snapshot, a reader,
+ * A process that uses every kind of stream between machines: appends from a remote client, a snapshot transfer, a remote reader,
  * and a failover that three coordinators decide.
  */
 public final class AllStreamsWorkload
 {
-    /** In each frame, and in the snapshot. */
+    /** A text that occurs in each frame and in the snapshot. */
     static final String MARK = "sell 4711 at 42;";
 
     private static final String ELSEWHERE = "elsewhere";
@@ -38,7 +38,7 @@ public final class AllStreamsWorkload
     {
     }
 
-    /** @param args directory; profile; whether nodes have their drivers inside; the secret, or nothing. */
+    /** The arguments are the directory, the driver profile, whether the drivers are embedded, and an optional secret. */
     public static void main(final String[] args)
     {
         int code = 1;
@@ -61,7 +61,7 @@ public final class AllStreamsWorkload
         System.exit(code);
     }
 
-    /** The threads of each profile, but none that spins: six of them would leave the others no processor. */
+    /** Uses the profile's threads without spinning, because six spinning threads would starve the others. */
     private static DriverConfig drivers(final DriverProfile profile)
     {
         final DriverConfig config =

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A market on two nodes of which one goes on alone when a coordinator lets it, and a third node to be started. */
+/**
+ * The base class for tests of a market on two nodes, with a coordinator that lets one of them run degraded. A third node is
+ * configured but not started.
+ */
 abstract class ArbitratedPair
 {
     static final String BTC = "BTC-USD";
@@ -43,7 +46,7 @@ abstract class ArbitratedPair
         beta = cluster.start(BETA);
         awaitPair(alpha, beta);
         append(ALPHA, 2);
-        Await.until("both have told the group", () -> group("keepers").out().endsWith("alpha        beta\n"),
+        Await.until("both nodes have reported to the coordinator", () -> group("keepers").out().endsWith("alpha        beta\n"),
             () -> group("keepers").out());
     }
 
@@ -71,7 +74,7 @@ abstract class ArbitratedPair
     {
         owner.awaitOwner(BTC, 2);
         standby.awaitState(BTC, "FOLLOWING");
-        Await.until("the standby knows", () -> 2 == standby.market(BTC).w(), () -> standby.status().markets().toString());
+        Await.until("the standby reports W=2", () -> 2 == standby.market(BTC).w(), () -> standby.status().markets().toString());
     }
 
     CommandRun group(final String... command)

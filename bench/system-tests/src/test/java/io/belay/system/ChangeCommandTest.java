@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The commands that change who keeps a market, as an operator types them. */
+/** The operator commands that change a market's owner or standby. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes that begin.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for nodes to start.
 @Tag("slow")
 class ChangeCommandTest
 {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees of a pair from outside, and afterwards. */
+/** What an operator sees of a pair, both live and after an incident. */
 @Tag("slow")
 class ClusterStatusTest
 {

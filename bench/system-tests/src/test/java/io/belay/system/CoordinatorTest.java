@@ -31,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** {@code belay coordinator} as a process, and {@code belay cluster}, which asks such processes. */
+/** Runs {@code belay coordinator} processes, and queries them with {@code belay cluster}. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait until a coordinator is missed.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for coordinators to time out.
 @Tag("slow")
 class CoordinatorTest
 {
@@ -51,7 +51,7 @@ class CoordinatorTest
     {
         final Child child = Child.belay("coordinator", "-Dbelay.coordination.members=" + members,
             "-Dbelay.coordination.member=" + name, "-Dbelay.coordination.directory=" + directory.resolve(name));
-        // One that is killed leaves its shared memory.
+        // A killed coordinator leaves its shared memory behind.
         closeables.push(() -> IoUtil.delete(Coordinator.aeronDirectory(name, directory.resolve(name)).toFile(), true));
         closeables.push(child);
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An owner that was alone stores a snapshot and dies; an operator accepts its loss, and it comes back: what it had stored
- * comes back nowhere.
+ * A degraded owner stores a snapshot and dies, and an operator accepts the data loss. When that node returns, its discarded state
+ * must not reappear.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DiscardedHistoryTest

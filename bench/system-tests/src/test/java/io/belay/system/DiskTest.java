@@ -46,9 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A node whose disk is full, or refuses to sync: nothing is acknowledged that is not there afterwards.
- */
+/** A node whose disk is full or fails to fsync must not lose an acknowledged frame. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class DiskTest
@@ -78,7 +76,7 @@ class DiskTest
         cluster.close();
     }
 
-    /** Each frame begins with a number of its own, counted up with every try. */
+    /** Each frame begins with a number that is unique to the attempt. */
     private Outcome append(final Market market, final long number)
     {
         buffer.putLong(0, number);
@@ -112,7 +110,7 @@ class DiskTest
         }
     }
 
-    /** A node that is making its next file meets the full disk too, and gives that room back. */
+    /** Repeats, because a node that fails to prepare its next file frees that space again. */
     private static void fill(final Path ballast)
     {
         Await.until("the disk is full", () -> isFullWithMore(ballast));
@@ -175,13 +173,13 @@ class DiskTest
         return CommandRun.of(args.toArray(new String[0]));
     }
 
-    /** A node shows its figures some time after it has said or done something. */
+    /** A node publishes its status with a delay. */
     private static void awaitWell(final RunningNode node)
     {
         Await.until("status finds it well", () -> 0 == status(node).code(), () -> status(node));
     }
 
-    /** What an operator sees of a node whose disk is full, and that it ends. */
+    /** Checks the log and status of a node whose disk is full. */
     private static void assertSaysThatItWaits(final RunningNode node)
     {
         Await.until("it says that it waits", () -> 1 == linesWith(node, WAITS) && node.status().isJournalWaiting(), node::err);
@@ -233,7 +231,7 @@ class DiskTest
             assertEquals(RefusalCode.JOURNAL_UNAVAILABLE, last.code(), last::toString);
             assertSaysThatItWaits(alpha);
 
-            // It goes on by itself when there is room.
+            // The node resumes automatically when there is free space.
             Files.delete(ballast);
             Await.until("it takes appends", () -> append(market, ++next[0]).isDurable(), alpha::err);
             Await.until("it says so", () -> 1 == linesWith(alpha, GOES_ON), alpha::err);
@@ -363,7 +361,7 @@ class DiskTest
 
             try (RefusingKernel refusing = RefusingKernel.of(node.pid(), directory))
             {
-                // Nobody answers, so this takes as long as the client waits.
+                // There is no response, so this waits for the client's timeout.
                 final Outcome outcome = append(impatient.market(SOLO), ++number);
                 assertFalse(outcome.isDurable(), outcome::toString);
                 assertEquals(70, node.awaitExit(), refusing::toString);

@@ -162,7 +162,7 @@ class EncryptedNodesTest
         awaitStatus(beta, "the sender may be encrypting");
     }
 
-    /** A node only shows that address to its clients: nothing is sent there. */
+    /** The node only advertises that address to its clients, and sends nothing to it. */
     @Test
     void shouldWarnOfOpenLinksToOtherMachinesUnlessTheOperatorVouchesForTheNetwork()
     {
@@ -271,7 +271,7 @@ class EncryptedNodesTest
             keyring.takesPlain() == (0 != status.value(NodeField.LINK_TAKES_PLAIN));
     }
 
-    /** As on a machine with the package, whose file names a driver that nobody has started. */
+    /** As on a machine with the package, whose configuration names a driver that is not running. */
     @Test
     void shouldAppendAndReadWithTheSecretThatIsSavedOnAMachineWithoutADriver() throws IOException
     {
@@ -316,7 +316,7 @@ class EncryptedNodesTest
         assertEquals(2, new SecretFile(cluster.machine(ALPHA).link()).read().secrets().size());
     }
 
-    /** {@code -Dbelay.test.rounds=50} starts them so often. */
+    /** {@code -Dbelay.test.rounds=50} repeats the start 50 times. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // For the rounds of a soak.
@@ -338,7 +338,7 @@ class EncryptedNodesTest
                 assertEquals(List.of(), List.copyOf(errors), "start " + round);
             }
 
-            errors.clear(); // Those who are closed miss each other.
+            errors.clear(); // During shutdown, the coordinators report losing each other.
         }
     }
 }

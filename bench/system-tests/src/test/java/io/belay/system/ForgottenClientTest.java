@@ -21,7 +21,6 @@ class ForgottenClientTest
     @TempDir
     private Path directory;
 
-    /** The program. */
     static final class Forgetful
     {
         private Forgetful()

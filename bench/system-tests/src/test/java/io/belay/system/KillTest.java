@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes and a trading process as processes of their own, killed at random moments: what was acknowledged is in both
- * journals, once and in order, and the journals are equal when all have healed. {@code -Dbelay.test.rounds=N} asks for more.
+ * Kills the processes of nodes and a client at random moments. Every acknowledged frame must be in both journals, once and in
+ * order, and the journals must be equal after recovery. {@code -Dbelay.test.rounds=N} runs more rounds.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KillTest
@@ -116,7 +116,7 @@ class KillTest
         }
     }
 
-    /** Asked all the time while the processes need the processor. */
+    /** Kept cheap, because it is polled while the processes need the CPU. */
     private long count()
     {
         return text().chars().filter((c) -> '\n' == c).count();
@@ -137,7 +137,7 @@ class KillTest
         return text.toString();
     }
 
-    /** With a driver of its own the standby takes it along; else the driver keeps what the dead one had open. */
+    /** The standby's own driver dies with it, whereas a shared driver keeps the dead node's streams open. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldLoseNothingAcknowledgedWhenAnyOfThemIsKilledAgainAndAgain(final boolean hasOwnDriver) throws IOException
@@ -210,7 +210,7 @@ class KillTest
         assertEquals(143, children.get(BETA).terminate(), this::outputs);
     }
 
-    /** At the moment of a death, before anything could be repaired. */
+    /** Checks the journals right after a kill, before any repair. */
     private void checkAcknowledgedIsHeldByBoth()
     {
         final List<String> acknowledged = acknowledged();
@@ -226,7 +226,7 @@ class KillTest
         }
     }
 
-    /** The frames by their number, each with what it should hold, once, in order, without a gap. */
+    /** Maps frame numbers to txids, and checks that the frames are intact, unique, in order and without gaps. */
     private static Map<Long, Long> txids(final JournalContent content)
     {
         final Map<Long, Long> txids = new HashMap<>();

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients write at random while real processes are killed. Each knows what its own keys hold, and all count up shared ones. */
+/** Clients write at random while processes are killed. Each has a model of its own keys, and all increment shared counters. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class KvKillTest
@@ -55,7 +55,7 @@ class KvKillTest
     private final Map<String, Child> nodes = new HashMap<>();
     private final Map<String, Child> stores = new HashMap<>();
     private final List<Writer> writers = new ArrayList<>();
-    /** What each transaction has made of its counter. */
+    /** The counter value that each transaction has written. */
     private final Queue<String> counts = new ConcurrentLinkedQueue<>();
     @TempDir
     private Path directory;
@@ -151,7 +151,7 @@ class KvKillTest
         }
     }
 
-    /** Answers the owner, once it has its standby and both stores serve. */
+    /** Waits until the owner has its standby and both store replicas are ready, and returns the owner. */
     private String awaitWhole(final BelayStore store)
     {
         final List<String> owners = new ArrayList<>();

@@ -12,7 +12,7 @@ import io.belay.kv.Range;
 import io.belay.kv.View;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A user's program, in a process of its own: says how much its best round of each kind of call has allocated. */
+/** A client process that prints, for each kind of call, the fewest bytes that a round of calls has allocated. */
 public final class KvProgram
 {
     private static final int ROUNDS = 600;

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a store whose node, driver, log or file is not as it should be. */
+/** Store replicas whose node, driver, log or file has failed. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class KvRecoveryTest
@@ -159,7 +159,7 @@ class KvRecoveryTest
             .transaction((writes) -> writes.put("a", writes.get("a").text() + "5")));
     }
 
-    /** Answers the command, which is on its way when its client ends. */
+    /** Closes a client while its command is in flight, and returns the command. */
     private byte[] abandon(final Batch batch)
     {
         final List<Answer> answers = new ArrayList<>();
@@ -224,7 +224,7 @@ class KvRecoveryTest
     void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
     {
         cluster = Cluster.withDriver(directory).withStore(STORE)
-            .with("belay.replica.timeout", "1m"); // An owner that misses its standby refuses, which leaves no doubt.
+            .with("belay.replica.timeout", "1m"); // Once the standby has timed out, writes are refused rather than UNKNOWN.
         awaitEqual(cluster.startAll().stores().connect(STORE));
         cluster.beta().close();
         final List<Path> kept = new ArrayList<>();
@@ -373,7 +373,7 @@ class KvRecoveryTest
             () -> cluster.log().lines().filter((line) -> line.contains("store foreign: has failed")).count() > 1, cluster::log);
     }
 
-    /** Each page that holds the mark. */
+    /** Corrupts each page that contains the marker. */
     private void damage(final String store, final ObjIntConsumer<byte[]> harm) throws IOException
     {
         try (RandomAccessFile file =
@@ -394,7 +394,7 @@ class KvRecoveryTest
         }
     }
 
-    /** Their list, which no read comes by. The checkpoint begins with LMDB's meta page. */
+    /** Zeroes LMDB's list of free pages, which no read touches. The checkpoint begins with LMDB's meta page. */
     private void zeroFreePages(final String store) throws IOException
     {
         final byte[] meta = Files.readAllBytes(cluster.stores().directoryOf(BETA, store).resolve("checkpoint"));
@@ -420,7 +420,7 @@ class KvRecoveryTest
         awaitEqual(store);
     }
 
-    /** Damage may crash LMDB: so it runs in another process, which is started again as a service would be. */
+    /** Corruption may crash LMDB, so the replica runs in another process, which is restarted as a service would be. */
     @Test
     void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException
     {

@@ -74,7 +74,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a program does with a store. All tests share one pair of nodes, and each has keys of its own. */
+/** The client API of the store. All tests share one pair of nodes, and each has its own keys. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class KvStoreTest
@@ -127,7 +127,7 @@ class KvStoreTest
         return bytes;
     }
 
-    /** Answers their keys, in order. */
+    /** Writes keys, and returns them in order. */
     private List<String> fill(final String prefix, final int count, final int valueLength)
     {
         final List<String> keys = IntStream.range(0, count).mapToObj((i) -> prefix + (100_000 + i)).toList();
@@ -527,7 +527,7 @@ class KvStoreTest
         }
     }
 
-    /** Answers how often a body runs when another client writes at the end of its first attempt. */
+    /** Returns how often a body runs if another client writes at the end of its first attempt. */
     private int attempts(final Consumer<Transaction> body, final Consumer<BelayStore> rival)
     {
         final BelayStore other = cluster.stores().connect(STORE);
@@ -659,7 +659,7 @@ class KvStoreTest
             .out().contains("skipped frames that are not store commands: 1, the last at txid " + order.txid()));
     }
 
-    /** With the modules that the client needs, and those jars of others. */
+    /** Starts {@link KvProgram} with only the client's modules and the given third-party jars. */
     private static Child program(final String jars) throws URISyntaxException
     {
         final String ofClient = ".*[/-](client|transport|wake|support|sbe-schemas|media-driver)" +
@@ -684,7 +684,7 @@ class KvStoreTest
         }
     }
 
-    /** A sleep lasts 20 ms once nothing has come for a while. */
+    /** After an idle period, each sleep lasts 20 ms. */
     @Test
     void shouldReportTheTimestampsOfViewsAndTransactions()
     {

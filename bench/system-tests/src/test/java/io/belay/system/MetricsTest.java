@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code belay metrics} and {@code belay dashboard} as processes, asked as Prometheus and a browser do. */
+/** Runs {@code belay metrics} and {@code belay dashboard} as processes, and queries them as Prometheus and a browser do. */
 @Tag("slow")
 class MetricsTest
 {
@@ -64,7 +64,7 @@ class MetricsTest
         CloseHelper.closeAll(closeables);
     }
 
-    /** With ten appends, a backup of them, and a reader that has taken none. */
+    /** Starts a pair with ten appends, a backup of them, and a reader that has read none. */
     private void startPair(final Cluster configured)
     {
         cluster = configured.with("belay.market.failover.after", "300ms");
@@ -208,7 +208,7 @@ class MetricsTest
         return text.toString();
     }
 
-    /** As the page is once its script has run, without that script and its data. */
+    /** Returns the DOM after the page's script has run, without the script elements. */
     private String shownBy(final URI page) throws IOException, InterruptedException
     {
         return run("", Chromium.command(page, directory)).replaceAll("(?s)<script.*?</script>", "");

@@ -71,7 +71,7 @@ class NodeCoordinatorTest
         return cluster;
     }
 
-    /** One node that needs no other, with the only coordinator. */
+    /** Configures a single node at W=1 that hosts the only coordinator. */
     private static Cluster solo(final Cluster cluster)
     {
         return cluster.withCoordinators(1).with(MEMBER, "c1").with("belay.market.w", "1").with("belay.market.standby", "none");
@@ -151,7 +151,7 @@ class NodeCoordinatorTest
         assertNull(alpha.failure());
     }
 
-    /** Aeron's archive throws those of its disk without declaring them. */
+    /** Aeron Archive throws I/O exceptions without declaring them. */
     @Test
     void shouldSayThatItsCoordinatorCannotStartWhateverIsThrown() throws IOException
     {
@@ -167,14 +167,14 @@ class NodeCoordinatorTest
         }
     }
 
-    /** Of the coordinator's own driver. */
+    /** Returns the directory of the coordinator's own driver. */
     private static Path aeronDirectoryOf(final Path node)
     {
         return Path.of(CommonContext.AERON_DIR_PROP_DEFAULT + "-group-c1-" + Integer.toHexString(
             node.resolve("coordinator").toAbsolutePath().normalize().toString().hashCode()));
     }
 
-    /** As it does when its disk or its driver fails, by a command of Aeron's own. */
+    /** Aborts the coordinator with Aeron's control toggle, to imitate a failure of its disk or driver. */
     private static void end(final Path node)
     {
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(aeronDirectoryOf(node).toString())))

@@ -39,9 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What is seen of nodes whose counters are in a real driver.
- */
+/** Reads the status of imitated nodes whose counters are in a real driver. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class NodeStatusTest
 {
@@ -93,7 +91,7 @@ class NodeStatusTest
         counters.node(field).setRelease(value);
     }
 
-    /** In the table of the instance that the mark names. */
+    /** Publishes a field in the table of the instance that the mark file names. */
     private void show(final String market, final MarketField field, final long value)
     {
         if (rows.isEmpty())
@@ -167,7 +165,7 @@ class NodeStatusTest
         mark.touch(mark.startMs() + 1);
         assertEquals(0, CommandRun.of("status", directory.toString()).code());
 
-        mark.markClosed(); // The process goes on, and opens its journal again.
+        mark.markClosed(); // The process keeps running, and reopens its journal.
         final CommandRun status = CommandRun.of("status", directory.toString());
         assertEquals(1, status.code(), status::toString);
         assertTrue(status.out().contains("waits for its media driver"), status::toString);
@@ -181,7 +179,7 @@ class NodeStatusTest
         own.touch(own.startMs() + 1);
         assertEquals(0, CommandRun.of("status", directory.toString()).code());
 
-        // A successor opens the journal, and has not yet put its own mark in place of the old one.
+        // A new process has opened the journal, but has not yet replaced the mark file.
         try (RandomAccessFile mark = new RandomAccessFile(directory.resolve(NodeMarkFile.FILE_NAME).toFile(), "rw"))
         {
             mark.seek(8);
@@ -235,9 +233,9 @@ class NodeStatusTest
         show(fresh, NodeField.JOURNAL_SEQUENCE, 7);
         assertEquals(List.of(), NodeStatus.read(directory).markets(), "the new one has not shown its markets yet");
         show("BTC-USD", MarketField.TXID, 7);
-        row.set(MarketField.TXID, 112); // It is not quite dead.
+        row.set(MarketField.TXID, 112); // The old instance is still writing.
         row.publish();
-        // Nor is it the newest one that counts: somebody with the same id may have started elsewhere.
+        // The newest instance does not count either, because a node with the same id may have started elsewhere.
         final NodeCounters other = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE + 1);
         show(other, NodeField.JOURNAL_SEQUENCE, 222);
 
@@ -343,7 +341,7 @@ class NodeStatusTest
         assertEquals(20, market.standbyLag());
     }
 
-    /** The node has started, and goes on. */
+    /** Makes the node appear started and running. */
     private void run()
     {
         final NodeMarkFile mark = (NodeMarkFile)closeables.get(0);
@@ -516,7 +514,7 @@ class NodeStatusTest
         assertTrue(status.isStalled());
         assertTrue(status.silentMs() >= 30_000 && status.silentMs() < 60_000, status::toString);
 
-        // Wall clocks may be set, either way.
+        // A wall clock may step in either direction.
         mark.touch(System.currentTimeMillis() + 30_000, System.nanoTime());
         assertFalse(NodeStatus.read(directory).isStalled());
         mark.touch(System.currentTimeMillis() - 30_000, System.nanoTime());

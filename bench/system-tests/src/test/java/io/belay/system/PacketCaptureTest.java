@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the kernel carries during a {@link AllStreamsWorkload}, in a network namespace where nothing else runs. */
+/** Captures the packets of an {@link AllStreamsWorkload}, in a network namespace where nothing else runs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class PacketCaptureTest
@@ -99,7 +99,7 @@ class PacketCaptureTest
         return ISO_8859_1.decode(datagram.duplicate()).toString().contains(AllStreamsWorkload.MARK);
     }
 
-    /** So the tap can find something, and the day leaves no stream out. */
+    /** Shows that the capture can find plaintext, and that the workload uses every stream. */
     @Test
     void shouldSeeEachStreamAndItsFramesOnPlainLinks() throws IOException
     {

@@ -156,7 +156,7 @@ class PairTest
         assertTrue(plain.matches("(DURABLE txid=\\d+ w=2 us=\\d+\\R){50}"), plain);
 
         final AtomicLong shown = new AtomicLong();
-        Await.until("an early word", () -> // The replicas hear by a heartbeat that it is wanted.
+        Await.until("an early word", () -> // A heartbeat tells the replicas to send early acknowledgements.
         {
             final String both = CommandRun.of(append).out();
             assertTrue(both.matches("(DURABLE txid=\\d+ w=2 us=\\d+( held-us=\\d+)?\\R){50}"), both);
@@ -186,7 +186,7 @@ class PairTest
             appendDurably(market, sent.get(sent.size() - 1));
         }
 
-        // In place, up to the limit.
+        // Claims, up to the maximum length.
         for (final int length : new int[]{0, 1, claim})
         {
             sent.add(bytes(length, length + 7L));
@@ -262,7 +262,7 @@ class PairTest
     @Test
     void shouldServeManyClientsOfManyMarketsInBothDirectionsAtOnce()
     {
-        // Nothing is appended twice here: no standby shall be missed that a busy disk keeps silent.
+        // This test does not retry, so a standby that a busy disk delays must not time out.
         cluster.with("belay.replica.timeout", "30s").with("belay.markets", "A,B,C,D,E,F,SOLO")
             .with("belay.market.D.owner", BETA).with("belay.market.D.standby", ALPHA)
             .with("belay.market.E.owner", BETA).with("belay.market.E.standby", ALPHA)
@@ -321,7 +321,7 @@ class PairTest
         assertEquals(rounds * markets.size(), durable[0]);
         Await.until("the clients are seen", () ->
         {
-            clients.forEach(BelayClient::poll); // Who is silent for long is forgotten.
+            clients.forEach(BelayClient::poll); // Sessions that stay idle expire.
 
             return 6 == alpha.status().clients() && 6 == beta.status().clients();
         });
@@ -411,7 +411,7 @@ class PairTest
         first.close();
         alpha.awaitState(BTC, "REPAIRING");
 
-        // The owner's own journal goes on meanwhile, also where it stands alone.
+        // Meanwhile, the owner's market without a standby keeps working.
         final Market solo = client.market("SOLO");
         for (int i = 0; i < 50; i++)
         {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What commands say of files that are closed to their user: never that nothing is there, or that nobody lives. They run in a
- * process that may pass no closed door, though root has started it.
+ * Commands must report a permission error, and not a missing file or a dead node, for files that their user cannot read. They run
+ * in a process without privileges, even if the tests run as root.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PermissionDeniedTest
@@ -33,7 +33,7 @@ class PermissionDeniedTest
     private Path root;
     private final List<Path> closed = new ArrayList<>();
 
-    /** Runs commands one after the other, each in an argument, and prints in a line of its own how each ended. */
+    /** Runs each argument as a command, and prints its exit status and first line. */
     public static void main(final String[] args)
     {
         for (final String command : args)
@@ -151,7 +151,7 @@ class PermissionDeniedTest
         }
     }
 
-    /** As the package has it: the node's files let its group look, and no more. */
+    /** As in the package, the node's group may only read its files. */
     @Test
     void shouldReadFramesThoughTheNodesFilesMayOnlyBeLookedAt() throws Exception
     {

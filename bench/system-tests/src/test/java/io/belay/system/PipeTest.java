@@ -27,9 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Commands between two pipes, of which one goes silent or away, or on a disk without room.
- */
+/** Commands whose input pipe is idle, whose output pipe is closed, or whose output disk is full. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class PipeTest
@@ -67,7 +65,7 @@ class PipeTest
         return process;
     }
 
-    /** Takes one line and goes, as {@code head -1} does. The process has nothing more to write then. */
+    /** Reads one line and closes the pipe, as {@code head -1} does. The process has nothing more to write at that time. */
     private String endAfterALine(final Process process, final String command) throws IOException, InterruptedException
     {
         final String line;
@@ -82,7 +80,7 @@ class PipeTest
         return Files.readString(directory.resolve(command + ".err"));
     }
 
-    /** All of them end in one place, whatever they print with. */
+    /** All commands share one exit path, however they print. */
     @Test
     void shouldSayThatTheDiskBehindStandardOutputIsFull() throws IOException, InterruptedException
     {
@@ -127,7 +125,7 @@ class PipeTest
         final Process tail = belay("tail", "-f", "--market", MARKET, node);
         final Process status = belay("status", "--watch", "--interval", "1h", "--format", "json", node);
         final byte[] line = {'c', 'a', 'f', (byte)0xE9, '\r', 0, ' '};
-        final OutputStream lines = append.getOutputStream(); // Stays open: the next line may come.
+        final OutputStream lines = append.getOutputStream(); // Left open, as if more lines were to come.
         lines.write(line);
         lines.write('\n');
         lines.flush();

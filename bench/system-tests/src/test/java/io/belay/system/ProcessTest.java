@@ -39,17 +39,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * The commands as processes, as a supervisor sees them: ready lines, exit codes, and last words.
- */
+/** Runs the commands as processes, and checks what a supervisor sees: ready lines, exit statuses and final messages. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for what a driver or a node misses.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for the timeouts of drivers and nodes.
 @Tag("slow")
 class ProcessTest
 {
     private static final String SOLO = "SOLO";
     private static final String BTC = "BTC-USD";
-    /** A process that is told to end may leave something behind when it gets no processor for so long. */
+    /** A terminating process may leave files behind if it gets no CPU time for this long. */
     private static final long FAREWELL_NS = 1_500_000_000L;
     private static final String WAITS = "belay: waiting for the media driver in ";
 
@@ -71,7 +69,7 @@ class ProcessTest
         return child;
     }
 
-    /** One node that needs no other. */
+    /** Configures a single node at W=1. */
     private Cluster solo()
     {
         final Cluster cluster = Cluster.withoutDriver(directory)
@@ -104,7 +102,7 @@ class ProcessTest
     @Test
     void shouldWaitWhenTheDriverIsKilledAndGoOnWithTheNextOne() throws IOException
     {
-        final Cluster cluster = solo().with("belay.driver.timeout", "1h"); // It was killed, which is seen at once.
+        final Cluster cluster = solo().with("belay.driver.timeout", "1h"); // A killed driver is detected without this timeout.
         final String aeronDirectory = cluster.get("aeron.dir");
         final Child driver = belay("driver", "--dir", aeronDirectory).awaitLine("READY");
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
@@ -158,7 +156,7 @@ class ProcessTest
         assertFalse(node.output().contains("\tat "), node::output);
     }
 
-    /** It goes by Aeron's own timeout, which is 10 s. */
+    /** The client uses Aeron's default timeout of 10 s. */
     @Test
     void shouldTellATradingProcessAtOnceThatTheDriverWasKilled()
     {
@@ -246,7 +244,7 @@ class ProcessTest
         assertEquals(unknown, Long.parseLong(last.group(2)));
         assertTrue(unknown >= 1);
         assertEquals(durable + unknown + 1, Long.parseLong(last.group(3)));
-        // Whether its market or the whole node is missed first is a matter of microseconds.
+        // The loss of either the market or the whole node may be detected first.
         assertTrue(Pattern.compile("^belay: .*node 'alpha' (or its media driver has stopped|is gone)")
             .matcher(said.get(said.size() - 2)).find(), () -> said.get(said.size() - 2));
         assertFalse(append.output().contains("connect again"));
@@ -268,7 +266,7 @@ class ProcessTest
         assertEquals(count, JournalContent.of(cluster.directoryOf(ALPHA)).frames(SOLO).size());
     }
 
-    /** The driver misses the owner much later than its standby does. */
+    /** The standby detects the owner's death long before the driver does. */
     @Test
     void shouldStoreEachLineOnceWhenTheStandbyGoesOnInPlaceOfTheKilledOwner() throws IOException
     {
@@ -290,7 +288,7 @@ class ProcessTest
         assertTrue(Pattern.compile("us=\\d{6,}").matcher(append.output()).find(), "one line has waited for the new owner");
     }
 
-    /** A driver that misses a client after two seconds. */
+    /** Starts a driver with a client liveness timeout of two seconds. */
     private Child driver(final Cluster cluster)
     {
         return driver(cluster, "2s");
@@ -306,7 +304,7 @@ class ProcessTest
     void shouldSayThatItWasNotRunAndGoOnWhenItIsContinuedAfterTheDriverGaveItUp()
     {
         final Cluster cluster = solo();
-        final Child driver = driver(cluster, "10s"); // Longer than a busy machine keeps a node waiting that nobody has stopped.
+        final Child driver = driver(cluster, "10s"); // Longer than a busy machine may pause a running node.
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         node.signal("STOP");
         Await.until("it is seen", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).isStalled());
@@ -333,7 +331,7 @@ class ProcessTest
         final Child driver = driver(cluster);
         final Child alpha = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         final Child beta = belay("node", cluster.file(BETA).toString()).awaitLine("READY");
-        // Each of them asks for a session, for which the owner asks the driver for a stream.
+        // Each client opens a session, for which the owner requests a stream from the driver.
         for (int i = 0; i < 3; i++)
         {
             final Child appender = Child.appender(cluster.get("aeron.dir"), ALPHA, "BTC-USD",
@@ -371,7 +369,7 @@ class ProcessTest
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         assertFalse(node.output().contains("waiting"), node::output);
 
-        // What the dead one had open is gone too: it would hold up all who send to the same streams.
+        // The dead node's streams are closed too. Otherwise they would back pressure every sender.
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.get("aeron.dir"))))
         {
             Await.until("one node is left", () -> 1 == NodeCounter.find(aeron.countersReader()).size());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A drop copy: {@code belay read --journal}. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes that begin.
+@Execution(ExecutionMode.CONCURRENT) // The tests mostly wait for nodes to start.
 @Tag("slow")
 class ReaderJournalTest
 {
@@ -113,7 +113,7 @@ class ReaderJournalTest
         }
 
         final CommandRun dump = CommandRun.of("export", copy.toString(), "--market", BTC);
-        assertEquals(1 + frames, dump.out().lines().count(), dump::toString); // And a line of names.
+        assertEquals(1 + frames, dump.out().lines().count(), dump::toString); // Plus the header line.
     }
 
     @Test
@@ -158,7 +158,7 @@ class ReaderJournalTest
         }
     }
 
-    /** Nodes come back, and readers wait for them; who names the copy gets it, also on further machines. */
+    /** By default, readers wait for a node to return. A local or remote reader that names the drop copy reads from it. */
     @Test
     void shouldServeWhoNamesItWhileItsNodesAreAway()
     {
@@ -226,14 +226,14 @@ class ReaderJournalTest
         }, () -> read + " at " + follower.nodeName());
     }
 
-    /** What came before is in no way known to the journal. */
+    /** The journal has no record of the earlier entries. */
     @Test
     void shouldBeginInTheMiddleOfAMarket()
     {
         try (Child reader = Child.belay(command(copy)))
         {
             Await.until("its place", () -> Files.exists(copy.resolve("position")), reader::output);
-            reader.kill(); // It has seen nothing, but what comes from here on is wanted.
+            reader.kill(); // The reader has seen no frame, but must resume from here.
         }
 
         append(5);
@@ -245,7 +245,7 @@ class ReaderJournalTest
         holds(10);
     }
 
-    /** Over the way of another machine, which has to bring control entries, too. */
+    /** The remote protocol must also deliver control entries. */
     @Test
     void shouldHoldTheSameFromAServer()
     {
@@ -268,7 +268,7 @@ class ReaderJournalTest
         holds(appended);
     }
 
-    /** In the middle of appends, more than once. */
+    /** Kills the reader repeatedly during appends. */
     @Test
     void shouldMissNothingWhenItIsKilled()
     {

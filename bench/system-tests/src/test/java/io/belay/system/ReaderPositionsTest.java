@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Readers that are listed, moved and forgotten, and those whose place is gone. */
+/** Lists, moves and forgets readers, including those whose position is out of range. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Execution(ExecutionMode.CONCURRENT) // Most of the time they wait for nodes.
 @Tag("slow")
@@ -82,7 +82,7 @@ class ReaderPositionsTest
         client = cluster.closeLater(BelayClient.connect(cluster.machine(ALPHA).clientContext()));
     }
 
-    /** Answers a time that lies behind these frames, and not behind later ones. */
+    /** Appends frames, and returns a time between them and any later frames. */
     private Instant append(final String market, final int count, final int length)
     {
         final AtomicLong txid = new AtomicLong();

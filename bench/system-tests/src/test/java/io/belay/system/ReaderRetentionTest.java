@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Retention leaves what a reader with a name still needs, and no more than it may. */
+/** Retention keeps what a named reader still needs, up to a limit. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReaderRetentionTest
@@ -108,7 +108,7 @@ class ReaderRetentionTest
         Await.until(isToBe ? "files are kept" : "no file is kept", () -> isToBe == (0 < keptBytes()), () -> alpha.status());
     }
 
-    /** Until the node has seen what readers say now: it looks once a second, and knows none before. */
+    /** Waits until the node has seen the readers' current positions. It polls them once a second. */
     private void awaitLook()
     {
         final ReaderRetentionFile kept = new ReaderRetentionFile(cluster.aeronDirectory(), 1, alpha.status().instance());
@@ -118,7 +118,7 @@ class ReaderRetentionTest
         }
     }
 
-    /** What broken readers have written holds nothing and harms nobody. */
+    /** Corrupt reader files must neither delay retention nor cause errors. */
     private void writeGarbage() throws IOException
     {
         final Random random = new Random(7);
@@ -149,7 +149,7 @@ class ReaderRetentionTest
         append(40);
         assertTrue(client.snapshot(BTC, 42, new UnsafeBuffer(new byte[10]), 0, 10, 20_000_000_000L).isStored());
         Await.until("the next frames are gone", () -> firstTxid() > 3, () -> alpha.status());
-        awaitKept(false); // Old files are of no use to it now.
+        awaitKept(false); // The reader can no longer use the old files.
         Await.until("all that is due is gone", () -> firstTxid() > 30, () -> alpha.status());
 
         try (BelayReader reader = BelayReader.connect(next))
@@ -199,7 +199,7 @@ class ReaderRetentionTest
         }
     }
 
-    /** That has all, so the node need not. */
+    /** The drop copy has all frames, so the node need not retain them. */
     @Test
     void shouldKeepNothingForWhoReadsACopy()
     {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code belay status} shows of those who follow a node. */
+/** What {@code belay status} shows about a node's readers. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReaderStatusTest
@@ -83,7 +83,7 @@ class ReaderStatusTest
         return alpha.status().readers().stream().filter((reader) -> name.equals(reader.name())).findFirst().orElseThrow();
     }
 
-    /** Until the node shows the last frame as committed, and the reader that it has it. */
+    /** Reads until the status shows the txid as committed, and the reader without lag. */
     private void readTo(final BelayReader reader, final long txid)
     {
         Await.until("all is read", () ->
@@ -123,7 +123,7 @@ class ReaderStatusTest
         connect("risk").close();
     }
 
-    /** Of two that are killed the one with a name is remembered, and the other one until the next reader comes. */
+    /** A killed reader is remembered if it has a name, and otherwise only until the next reader starts. */
     @Test
     void shouldShowWhoWasKilledAndWhatTheyLack()
     {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A trading process that may go to the node of another machine: here, one with a media driver of its own. */
+/** A client that can connect to a node on another machine, which a separate media driver imitates. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RemoteClientTest
@@ -84,7 +84,7 @@ class RemoteClientTest
         return beta;
     }
 
-    /** Beside alpha. */
+    /** Configures a client on alpha's machine. */
     private BelayClient.Context context()
     {
         return new BelayClient.Context()
@@ -121,7 +121,7 @@ class RemoteClientTest
         assertThrows(IllegalArgumentException.class, () -> context().remoteNode(BETA, "here"));
     }
 
-    /** It listens for other nodes there, and for clients nowhere. */
+    /** That port is for replication, not for clients. */
     @Test
     void shouldSayThatNobodyListensThere()
     {
@@ -173,7 +173,7 @@ class RemoteClientTest
         }
     }
 
-    /** Orders of a process are refused there: it is an operator's matter who may do that, and where. */
+    /** Operator commands are refused from remote clients. */
     @Test
     void shouldAppendFromAMachineWithoutANodeButNotCommand()
     {
@@ -222,7 +222,7 @@ class RemoteClientTest
         }
     }
 
-    /** The client brings one. */
+    /** The client launches its own driver. */
     @Test
     void shouldAppendFromAMachineWithoutADriver() throws IOException
     {
@@ -236,13 +236,14 @@ class RemoteClientTest
                 "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
             nodes.add(append);
         }
-        while (ExitCodes.UNREACHABLE == append.awaitExit()); // It waits for five seconds, which a busy machine may need.
+        while (ExitCodes.UNREACHABLE == append.awaitExit()); // The command's timeout of five seconds may expire on a busy
+                                                             // machine.
 
         assertEquals(ExitCodes.OK, append.awaitExit(), append::output);
         assertTrue(append.output().contains("DURABLE"), append::output);
     }
 
-    /** Without an operator, and without a word to the process, whose appends go on in order. */
+    /** The failover needs no operator and is invisible to the client, whose appends stay in order. */
     @Test
     void shouldGoOnAtTheOtherMachineWhenItsNodeDies()
     {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who follows a market from another machine: here, with a media driver of its own. */
+/** A reader on another machine, which a separate media driver imitates. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RemoteReaderTest
@@ -188,7 +188,7 @@ class RemoteReaderTest
         assertEquals(upTo(10), txids);
     }
 
-    /** The reader brings one, also for its own journal. */
+    /** The reader launches its own driver, even if it keeps a journal. */
     @Test
     void shouldReadOnAMachineWithoutADriver()
     {
@@ -223,7 +223,7 @@ class RemoteReaderTest
         assertEquals(upTo(15), txids);
     }
 
-    /** The server is a reader itself, and says for whom it reads. */
+    /** The server reads from the node under the remote reader's name. */
     @Test
     void shouldBeSeenUnderItsNameAtTheNode()
     {
@@ -234,7 +234,7 @@ class RemoteReaderTest
             awaitState(NodeStatus.ReaderState.LIVE);
         }
 
-        serving.close(); // Else it would wait for the reader for seconds.
+        serving.close(); // Otherwise the session would take seconds to expire.
         awaitState(NodeStatus.ReaderState.GONE);
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the coordinators know of nodes that are gone, also when others have their places. */
+/** What the coordinators know about nodes that are down or have been replaced. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReplacedNodeTest extends ArbitratedPair
@@ -75,7 +75,7 @@ class ReplacedNodeTest extends ArbitratedPair
         assertEquals(4, group("remove", BETA).code());
     }
 
-    /** It owned the market, and does not know that two others keep it since. */
+    /** The former owner does not know that two other nodes are now the market's replicas. */
     @Test
     void shouldNotLetAnOperatorWakeANodeThatWasReplaced()
     {

@@ -31,15 +31,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A node loses its disk when retention has deleted the oldest frames of the other one: a snapshot takes their place.
- */
+/** A node loses its disk after retention has deleted the other node's oldest frames, so it is resynchronised from a snapshot. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RetiredFramesTest
 {
     private static final String BTC = "BTC-USD";
-    /** Its only entries are retired with the frames of the other one, and no application can store a snapshot of it. */
+    /** An idle market. Retention deletes its only entries with the other market's frames, and it has no frame for a snapshot. */
     private static final String UNUSED = "ETH-USD";
     private static final int FRAME_LENGTH = 900_000;
 
@@ -96,7 +94,7 @@ class RetiredFramesTest
         }
     }
 
-    /** Until the oldest frame of a node is a later one than the first. */
+    /** Waits until retention has deleted a node's first frame. */
     private void awaitRetired(final RunningNode node)
     {
         Await.until("the first frames are retired", () -> 1 < JournalContent.of(node.directory()).frames(BTC).get(0).txid());
@@ -126,7 +124,7 @@ class RetiredFramesTest
         }
     }
 
-    /** From the snapshot on both journals hold the same, the later frames included. */
+    /** Asserts that both journals have the same frames after the snapshot's txid. */
     private void assertSameBehind(final long txid, final long last)
     {
         final List<JournalContent.Item> there = behind(alpha, txid);

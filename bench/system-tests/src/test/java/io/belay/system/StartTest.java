@@ -35,9 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What keeps a node from starting, and how it is said.
- */
+/** The conditions that prevent a node from starting, and their messages. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StartTest
 {
@@ -76,7 +74,7 @@ class StartTest
     @Test
     void shouldNameTheDirectoryWhenItCannotBeMade()
     {
-        // Where nobody can make a directory, not even root.
+        // Not even root can create a directory there.
         final Path nowhere = Path.of("/proc/belay/alpha");
         assumeTrue(Files.isDirectory(Path.of("/proc/self")), "there is no /proc");
         cluster.with("belay.dir", nowhere.toString()).with("belay.node", ALPHA);
@@ -95,7 +93,7 @@ class StartTest
         assertTrue(refusal.getMessage().contains("process " + ProcessHandle.current().pid()), refusal.getMessage());
         assertTrue(refusal.getMessage().contains(cluster.directoryOf(ALPHA).toString()), refusal.getMessage());
 
-        // The first one does not notice.
+        // The first node is not affected.
         assertTrue(alpha.status().alive());
     }
 
@@ -152,7 +150,7 @@ class StartTest
             assertEquals(6, refusal.kind().exitCode());
         }
 
-        // Nothing is left behind that would be in its own way.
+        // The failed start leaves nothing that would prevent the next one.
         final RunningNode alpha = cluster.start(ALPHA);
         assertTrue(alpha.status().alive());
     }
@@ -166,7 +164,7 @@ class StartTest
         }
         catch (final ConfigException ex)
         {
-            return false; // The node has not come so far.
+            return false; // The node has not published its status yet.
         }
     }
 

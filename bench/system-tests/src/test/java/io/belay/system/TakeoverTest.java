@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whichever node of a market is lost, the other one goes on, and both are one again when it is back. */
+/** Whichever node of a market is lost, the other takes over, and the pair recovers when the lost node returns. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class TakeoverTest extends ArbitratedPair

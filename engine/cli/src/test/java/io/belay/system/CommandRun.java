@@ -5,19 +5,9 @@ import java.io.StringWriter;
 
 import io.belay.cli.Belay;
 
-/**
- * One run of the {@code belay} command in this process.
- *
- * @param code of its exit.
- * @param out  standard output.
- * @param err  standard error.
- */
+/** The exit status, standard output and standard error of a {@code belay} command that was run in this JVM. */
 public record CommandRun(int code, String out, String err)
 {
-    /**
-     * @param args of the command line.
-     * @return how it ended, and what it wrote.
-     */
     public static CommandRun of(final String... args)
     {
         final StringWriter out = new StringWriter();

@@ -16,8 +16,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * The lower modules are compiled against Agrona's own jar, and run with the copy inside Aeron's. That is only right as
- * long as the two are the same: a difference would show as a missing method, somewhere, some day.
+ * The lower modules are compiled against Agrona's own jar, but run with the copy inside Aeron's. The two must be identical, or a
+ * method could be missing at run time.
  */
 class AgronaCopiesTest
 {

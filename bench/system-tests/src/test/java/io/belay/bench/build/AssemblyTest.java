@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Looks at the product as it is handed over. Runs after it was put together: in {@code mvn verify}, not in {@code mvn test}. */
+/** Checks the assembled product, so it runs in {@code mvn verify} and not in {@code mvn test}. */
 class AssemblyTest
 {
     private static final Path PRODUCT = Repository.root().resolve("bench/target/belay");

@@ -17,18 +17,16 @@ import java.util.stream.Stream;
 
 import io.belay.support.child.Jvm;
 
-/**
- * The programs that come with the package, run beside it as the manual says: each of them twice, for it is killed in between.
- */
+/** Runs the packaged example programs as the manual describes. Each is killed once and started again. */
 final class Examples
 {
     private static final String MARKET = "BTC-USD";
     private static final Pattern BYTES = Pattern.compile("\"bytes\":\"([^\"]*)\"");
-    /** What they print of these is more than a pipe holds: so none of them has ended when it is killed. */
+    /** The output for this many orders overflows a pipe, so no program can finish before it is killed. */
     private static final int ORDER_COUNT = 3_000;
-    private static final int HEARD_BEFORE_A_KILL = 100;
-    /** Orders that a trading process may have written down before it was killed, and that no node has: a window, and one more. */
-    private static final int UNHEARD_COUNT = 65;
+    private static final int ORDERS_BEFORE_KILL = 100;
+    /** The most orders that a killed trading process can have logged without any node having them: one window, plus one. */
+    private static final int UNSENT_COUNT = 65;
 
     private final Path home;
     private final Path folder;
@@ -42,21 +40,21 @@ final class Examples
     }
 
     /**
-     * The trading process appends by the node that dies, and then by the other one. Before it one was killed at the worst moment.
+     * Runs the trading process through a failover. It starts as if an earlier run had been killed with the most unsent orders.
      *
-     * @param alpha   the owner's node.
-     * @param earlier what the market has already.
+     * @param alpha the owner's process, which is killed.
+     * @param earlier the frames that the market already has.
      */
     void runThroughTheDeathOf(final Process alpha, final List<String> earlier) throws IOException, InterruptedException
     {
-        Files.write(folder.resolve("orders"), orders(UNHEARD_COUNT));
+        Files.write(folder.resolve("orders"), orders(UNSENT_COUNT));
         final String sums = folder.resolve("sums").toString();
         final Process reader = start("ApplyingReader", "fanout", sums);
         final Process trader = startTrading("alpha");
         try (BufferedReader orders = trader.inputReader(StandardCharsets.UTF_8);
             BufferedReader totals = reader.inputReader(StandardCharsets.UTF_8))
         {
-            awaitLine(orders, "order " + HEARD_BEFORE_A_KILL + " is on 2 disks, .*");
+            awaitLine(orders, "order " + ORDERS_BEFORE_KILL + " is on 2 disks, .*");
             awaitLine(totals, "[1-9][0-9]* frames, .*");
             alpha.destroyForcibly().waitFor();
             awaitLine(orders, "order [0-9]+ is on 1 disks, .*");
@@ -128,7 +126,7 @@ final class Examples
         }
     }
 
-    /** With its jar alone, as the manual says. */
+    /** Starts an example with only one jar on its class path, as the manual describes. */
     private Process start(final String program, final String jar, final String... args) throws IOException
     {
         final List<String> command = new ArrayList<>(List.of(

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A unit of systemd as it is shipped, which a test starts below another root than {@code /}. */
+/** A packaged systemd unit, which a test starts under a root directory other than {@code /}. */
 record InstalledUnit(Path root, Path program, List<String> lines)
 {
     static InstalledUnit read(final Path file, final Path root, final Path program) throws IOException
@@ -14,7 +14,7 @@ record InstalledUnit(Path root, Path program, List<String> lines)
         return new InstalledUnit(root, program, Files.readAllLines(file));
     }
 
-    /** What systemd would run, with the paths of this root. */
+    /** Returns the command that systemd would run, with its paths moved under the root. */
     ProcessBuilder process(final String instance)
     {
         final List<String> command = new ArrayList<>();
@@ -36,7 +36,7 @@ record InstalledUnit(Path root, Path program, List<String> lines)
         return process;
     }
 
-    /** The same unit for systemd's own check, which wants to see the program. */
+    /** Returns the unit with the program's full path, because systemd's verification requires the program to exist. */
     String textWithProgram()
     {
         return String.join("\n", lines).replace("\nExecStart=belay ", "\nExecStart=" + program + " ") + "\n";

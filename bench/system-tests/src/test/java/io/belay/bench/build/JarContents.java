@@ -13,14 +13,14 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** The class files of a jar, and where jars are. */
+/** Finds jars, and lists their classes. */
 final class JarContents
 {
     private JarContents()
     {
     }
 
-    /** The one jar on this test's class path whose file name starts so. */
+    /** Returns the only jar on the class path whose name has this prefix. */
     static Path onClassPath(final String prefix)
     {
         final List<Path> found = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -35,7 +35,7 @@ final class JarContents
         return found.get(0);
     }
 
-    /** Each class below a folder of the jar, with its bytes' length and CRC-32 in one figure. */
+    /** Maps each class under a directory of the jar to a fingerprint of its length and CRC-32. */
     static SortedMap<String, Long> classes(final Path jar, final String folder) throws IOException
     {
         final SortedMap<String, Long> classes = new TreeMap<>();

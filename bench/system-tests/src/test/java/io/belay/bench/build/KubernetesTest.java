@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What can be known of the package's manifests without a cluster. */
+/** Static checks of the packaged manifests, which need no cluster. */
 class KubernetesTest
 {
     private static final List<String> ROLES = List.of("node", "coordinator");
@@ -209,7 +209,7 @@ class KubernetesTest
         }
     }
 
-    /** As the container with the role's name has them in that pod. */
+    /** Returns the settings of the role's container in that pod. */
     private Settings settings(final String role, final int index) throws IOException
     {
         final Path file = Files.writeString(folder.resolve("belay.properties"),

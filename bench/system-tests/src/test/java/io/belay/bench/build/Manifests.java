@@ -24,10 +24,10 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 
 /**
- * Objects of Kubernetes, read into the types that were made from its schema. What these do not know is refused.
+ * Kubernetes objects, parsed into the types that are generated from its schema. Unknown fields are rejected.
  *
- * @param objects  that have such a type.
- * @param policies that have none here. The API server in {@link KubernetesRolloutTest} validates them.
+ * @param objects the objects that have such a type.
+ * @param policies the other objects. The API server in {@link KubernetesRolloutTest} validates them.
  */
 record Manifests(List<HasMetadata> objects, List<JsonNode> policies)
 {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Unpacks what a firm installs, far from the sources, and does the main job with it. Runs after the product was put
- * together, as {@link AssemblyTest}.
+ * Unpacks the package outside the source tree, and runs a pair of nodes from it. Like {@link AssemblyTest}, it needs the
+ * assembled product.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
@@ -72,7 +72,7 @@ class PackageTest
         }
     }
 
-    /** Also after a time-out, which leaves the test's own thread where it waits. */
+    /** Also runs after a timeout, which leaves the test's thread blocked. */
     @AfterEach
     void killWhatIsLeft()
     {
@@ -211,7 +211,7 @@ class PackageTest
         return InstalledUnit.read(root.resolve("usr/lib/systemd/system").resolve(name), root, program);
     }
 
-    /** Start as systemd does, and wait as it does: until the process has told it that it is ready. */
+    /** Starts a unit as systemd does, and waits for its readiness notification. */
     private Process start(final InstalledUnit unit, final String instance) throws IOException
     {
         final Path programs = Files.createDirectories(folder.resolve("programs"));

@@ -102,7 +102,7 @@ class ReadmeClientTest
         }
     }
 
-    /** The program, as README says how to run it. */
+    /** Returns the command with which the README runs the program. */
     static ProcessBuilder process(final Path folder, final String classPath, final Path driver) throws IOException
     {
         program(folder);

@@ -3,7 +3,7 @@ package io.belay.bench.build;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the sources are: tests run in the folder of their module or in the one of the whole project. */
+/** Finds the root of the checkout from any working directory inside it. */
 final class Repository
 {
     private Repository()

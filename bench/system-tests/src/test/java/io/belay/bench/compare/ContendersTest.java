@@ -28,13 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Floors as the real processes of a comparison. */
+/** Runs the floor benchmarks as child processes, as a comparison does. */
 @Timeout(300)
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)
 class ContendersTest
 {
-    private static final long WINDOW_NS = 1_000_000_000; // Long enough for a machine that has other work.
+    private static final long WINDOW_NS = 1_000_000_000; // Long enough for a loaded machine.
 
     @TempDir
     private Path directory;

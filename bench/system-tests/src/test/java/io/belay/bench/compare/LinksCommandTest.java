@@ -31,7 +31,7 @@ class LinksCommandTest
     @TempDir
     private Path directory;
 
-    /** Which goals are met says nothing after so short a time, and beside other tests. */
+    /** A short run on a shared machine cannot show whether the goals are met. */
     @Test
     @WholeBenchmark
     void shouldMeasureEveryGoalWithLinksThatAreSealed() throws Exception
@@ -46,7 +46,8 @@ class LinksCommandTest
         assertTrue(code <= 1, said::toString);
         final BenchFile found = BenchJson.readBench(json);
         assertEquals(5, found.goals().size(), said::toString);
-        assertTrue(found.goals().get(2).value() > 0, said::toString); // Open loops may end unanswered on a busy machine.
+        assertTrue(found.goals().get(2).value() > 0, said::toString); // On a busy machine, an open loop may end with requests
+                                                                      // outstanding.
         assertEquals("sealed", found.settings().get(LinkGoals.ENCRYPTED).get("belay.link"));
         assertNull(found.settings().get(Goals.BELAY).get("belay.link"));
     }

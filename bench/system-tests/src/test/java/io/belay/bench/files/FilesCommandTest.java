@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real pairs of nodes and what runs beside them, as real processes. */
+/** Runs pairs of nodes and their file services as processes. */
 @Timeout(value = 900, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)
@@ -41,7 +41,7 @@ class FilesCommandTest
             Stream.of(more)).flatMap((each) -> each).toArray(String[]::new));
     }
 
-    /** Which ratios are met says nothing at these sizes, and beside other tests. */
+    /** A small run on a shared machine cannot show whether the goals are met. */
     @Test
     @WholeBenchmark
     void shouldMeasureEveryGoalAndLeaveNothingInTheColdTier() throws Exception

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A floor as the process that a comparison starts. */
+/** Runs a floor benchmark as a child process. */
 @Timeout(300)
 class FloorMainTest
 {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes. Which ratios are met says nothing at these sizes, and beside other tests. */
+/** Runs real processes. A small run on a shared machine cannot show whether the goals are met. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 @ExtendWith(MachineLock.Shared.class)

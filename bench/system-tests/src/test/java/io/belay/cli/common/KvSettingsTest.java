@@ -21,13 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The keys of stores, as a node and as their process reads them. */
+/** The settings of key-value stores, as read by a node and by the store's process. */
 class KvSettingsTest
 {
     @TempDir
     private Path directory;
 
-    /** Each of them is KEY=VALUE, without "belay.". */
+    /** Parses space-separated settings of the form KEY=VALUE, without the prefix "belay.". */
     private Settings settings(final String lines)
     {
         final Properties properties =

@@ -226,7 +226,8 @@ class RebuildCommandTest
     @Test
     void shouldReplaceCorruptObjectsWithTheirTwinsAndOverlaps() throws IOException
     {
-        Files.write(cold.partialSegment(btc, 1, 16), new byte[0]); // Of two twins the rest is read first.
+        Files.write(cold.partialSegment(btc, 1, 16), new byte[0]); // Of two objects with the same range, the partial segment is
+                                                                   // read first.
         cold.segment(btc, 1, 16);
         ColdDirectory.corrupt(cold.segment(btc, 17, 60));
         cold.partialSegment(btc, 17, 40);

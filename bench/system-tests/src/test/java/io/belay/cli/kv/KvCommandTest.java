@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people type: {@code belay kv}. All tests share one store, and each has keys of its own. */
+/** The {@code belay kv} commands. All tests share one store, and each has its own keys. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class KvCommandTest
@@ -62,13 +62,13 @@ class KvCommandTest
             Stream.concat(Stream.of("kv", command, "--config", cluster.file(ALPHA)), Stream.of(args)).toArray());
     }
 
-    /** Answers what it has printed. */
+    /** Runs a command that must succeed, and returns its output. */
     private static String out(final String command, final Object... args)
     {
         return expect(0, "", kv(command, args)).out();
     }
 
-    /** For what depends on a short wait, which on a busy machine may run out. */
+    /** Retries a command whose short timeout may expire on a busy machine. */
     private static void await(final int code, final String words, final String command, final Object... args)
     {
         Await.until(code + " and '" + words + "'", () -> Stream.of(kv(command, args))

@@ -110,7 +110,7 @@ class ReadCommandTest
         }
     }
 
-    /** The first run sees no frame, and is stopped: what comes before the second one is read by that. */
+    /** The first run is stopped before it sees a frame. The second must read everything that was appended in between. */
     @Test
     void shouldMissNothingThatComesBetweenTwoRuns() throws Exception
     {
@@ -144,7 +144,7 @@ class ReadCommandTest
         assertFalse(second.out().contains("txid=2 "), second::toString);
     }
 
-    /** What a command was given that has failed comes again. */
+    /** Frames that were passed to a failed command are delivered again. */
     @Test
     void shouldHandFramesToACommandAndEndWithItsCode() throws IOException
     {
@@ -169,7 +169,7 @@ class ReadCommandTest
         assertEquals(127, read("--exec", "no-such-command 2> /dev/null").code());
     }
 
-    /** A terminal sends its signal to both. */
+    /** A terminal sends SIGINT to both processes. */
     @Test
     void shouldLetItsCommandFinishWhenBothAreInterrupted() throws IOException
     {
@@ -190,7 +190,7 @@ class ReadCommandTest
             .anyMatch((line) -> 0 != (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 2));
     }
 
-    /** It takes nothing, and would stay. */
+    /** The command does not read its input, and would keep running. */
     @Test
     void shouldTakeItsCommandAlongWhenItIsTerminated()
     {

@@ -56,7 +56,7 @@ class StatusCommandTest
         cluster.close();
     }
 
-    /** Its standby is not missed, though a busy disk keeps it silent for a while. */
+    /** Uses a long replica timeout, because a busy disk can delay the standby. */
     private void startPair()
     {
         cluster.with("belay.replica.timeout", "30s");
@@ -75,7 +75,7 @@ class StatusCommandTest
         return CommandRun.of(args);
     }
 
-    /** One that shows what is looked for: its figures are set one by one, and by several threads. */
+    /** Retries until the output matches, because several threads update the fields one by one. */
     private CommandRun awaitStatus(final Predicate<String> isShown, final String... more)
     {
         final CommandRun[] last = new CommandRun[1];
@@ -89,7 +89,7 @@ class StatusCommandTest
         return last[0];
     }
 
-    /** Of the last entry in the owner's journal: behind the frames, one may have raised the clock's ceiling. */
+    /** Returns the last position in the owner's journal. A CeilingLease may follow the frames. */
     private String lastPosition()
     {
         final List<JournalContent.Item> entries = JournalContent.of(alpha.directory()).entries(BTC);
@@ -200,7 +200,7 @@ class StatusCommandTest
         append("one\ntwo\n", "--node", ALPHA);
         final String position = lastPosition();
         alpha.close();
-        // Its process, this one, lives on; what tells is that the driver has let its counters go.
+        // The node's process is this JVM, so only the release of its counters shows that it has stopped.
         Await.until("the driver hears of it", () -> !alpha.status().alive());
         final CommandRun run = status(ALPHA);
         assertEquals(4, run.code());

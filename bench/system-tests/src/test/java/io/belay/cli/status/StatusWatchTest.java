@@ -61,7 +61,7 @@ class StatusWatchTest
         cluster.close();
     }
 
-    /** A standby that a busy disk keeps silent for a second shall be missed by no test that wants two disks. */
+    /** Uses a long replica timeout, because a busy disk can delay the standby. */
     private void startPair()
     {
         startPair("30s");
@@ -135,7 +135,7 @@ class StatusWatchTest
     @Test
     void shouldShowHowLongEntriesWaitWhileTheStandbyIsAway() throws Exception
     {
-        final RunningNode beta = startPair("3s"); // Longer than it takes to stop one and to append.
+        final RunningNode beta = startPair("3s"); // Longer than it takes to stop a node and append.
         final BelayClient client = cluster.connect(ALPHA);
         append(client, BTC, 1);
         beta.close();
@@ -162,7 +162,7 @@ class StatusWatchTest
         append(cluster.connect(ALPHA), BTC, 20);
         append(cluster.connect(ALPHA), ETH, 5);
         Await.until("all is counted", () -> 25 == alpha.status().value(NodeField.ACKS));
-        // The journal's thread shows its own figures, later or sooner than the owner's.
+        // The journal thread publishes its metrics independently of the owner.
         Await.until("the journal's figures are shown", () ->
         {
             final NodeStatus now = alpha.status();
@@ -174,8 +174,7 @@ class StatusWatchTest
         assertEquals(25, status.value(NodeField.APPENDS));
         assertEquals(0, status.value(NodeField.UNKNOWN));
         assertTrue(status.value(NodeField.OWNER_ALLOCATED) > 0);
-        // One append alone in its second may be slow enough to be followed by an idle second: looked for while it goes. And
-        // the figures of one second may be read while those of the next are set.
+        // Keep appending while polling: the latencies cover one second, which may be idle, and may be read during an update.
         final BelayClient client = cluster.connect(ALPHA);
         Await.until("times are shown", () ->
         {
@@ -258,7 +257,7 @@ class StatusWatchTest
         join(appender);
     }
 
-    /** The last entry of a market's first epoch is on its way for a moment after that is live. */
+    /** The last entry of the first epoch is still in flight just after the market becomes live. */
     private void awaitAllOnBothDisks()
     {
         for (final String market : new String[]{BTC, ETH})
