@@ -53,6 +53,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
+    <archunit.version>1.5.1</archunit.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>

@@ -51,7 +51,7 @@
  * <p>
  * Released programs refer to the public types of this package by name, so some types stay here although they logically belong to
  * a package further down: for example {@code ChronicleJournal} to {@code chronicle}, {@code JournalFiles} to {@code cycle}, and
- * {@code FileSnapshotStore} to {@code snapshot}. {@code ImportRules} lists these types, and the build rejects imports that
+ * {@code FileSnapshotStore} to {@code snapshot}. {@code PackageCycles} lists these types, and the build rejects imports that
  * violate the order. Put a new type into the package to which it logically belongs.
  */
 package io.belay.journal;

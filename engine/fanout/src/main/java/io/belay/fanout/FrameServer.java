@@ -52,7 +52,7 @@ public final class FrameServer implements AutoCloseable
         final Streams thread = streams.ofThread(sleeper);
         final InboundStream requests = thread.inbound(Channels.udp(listen), RemoteLink.REQUEST_STREAM_ID, SourceListener.NONE);
         endpoint = streams.endpointOf(requests);
-        lock = lock(Path.of(streams.aeron().context().aeronDirectoryName()), endpoint);
+        lock = lock(Path.of(streams.directoryName()), endpoint);
         server = new ReadServer(
             requests,
             (reader, length) -> thread.outboundSoon(
@@ -63,7 +63,7 @@ public final class FrameServer implements AutoCloseable
             errors);
         server.serveSnapshots((market) -> OpenSnapshot.atLocalNode(context, market));
         server.onReaderAtOtherServer((name, positions) ->
-            ReaderStatusWriter.publishAtOtherServer(Path.of(streams.aeron().context().aeronDirectoryName()), name, positions));
+            ReaderStatusWriter.publishAtOtherServer(Path.of(streams.directoryName()), name, positions));
     }
 
     /** Locks the port. The media driver would otherwise let several servers share it, and each of them would respond. */
