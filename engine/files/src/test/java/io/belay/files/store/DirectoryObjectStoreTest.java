@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -14,11 +15,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 
+import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DirectoryObjectStoreTest extends StoreContract
 {
+    private static final String SETPRIV = "/usr/bin/setpriv";
+
     @TempDir
     private Path directory;
 
@@ -51,7 +55,7 @@ class DirectoryObjectStoreTest extends StoreContract
     }
 
     @Test
-    void shouldFailTheListingOfAnUnreadableDirectoryButNotOfItsNeighbour() throws IOException
+    void shouldFailTheListingOfAnUnreadableDirectoryButNotOfItsNeighbour() throws IOException, InterruptedException
     {
         write("a/1.seg", "x");
         write("b/1.seg", "x");
@@ -59,12 +63,19 @@ class DirectoryObjectStoreTest extends StoreContract
         Files.setPosixFilePermissions(locked, Set.of());
         try
         {
-            assumeFalse(Files.isReadable(locked), "this user reads every directory");
-
-            assertThrows(AccessRefusedException.class, () -> store.list("", ""));
-            assertThrows(AccessRefusedException.class, () -> store.list("a/", ""));
-            assertThrows(AccessRefusedException.class, () -> read("a/1.seg", 0, 1));
-            assertEquals(1, store.list("b/", "").size());
+            if (Files.isReadable(locked))
+            {
+                assumeTrue(Files.isExecutable(Path.of(SETPRIV)), "root can read every directory without setpriv");
+                final ProcessBuilder builder = new ProcessBuilder(SETPRIV, "--bounding-set=-all", "--inh-caps=-all");
+                builder.command().addAll(Jvm.small(UnreadableDirectoryCheck.class, locked.getParent().toString()));
+                final Process process = builder.redirectErrorStream(true).start();
+                final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                assertEquals(0, process.waitFor(), output);
+            }
+            else
+            {
+                UnreadableDirectoryCheck.main(new String[]{locked.getParent().toString()});
+            }
         }
         finally
         {
@@ -80,5 +91,23 @@ class DirectoryObjectStoreTest extends StoreContract
         Files.createSymbolicLink(directory.resolve("cold/lost+found"), directory);
 
         assertEquals(List.of(new StoredObject("a/1.seg", 1, 1_234_000)), store.list("", ""));
+    }
+
+    /** A program, so that root can run it without its capabilities. */
+    static final class UnreadableDirectoryCheck
+    {
+        private UnreadableDirectoryCheck()
+        {
+        }
+
+        public static void main(final String[] args) throws IOException
+        {
+            final SegmentStore store = new DirectoryObjectStore(Path.of(args[0]));
+
+            assertThrows(AccessRefusedException.class, () -> store.list("", ""));
+            assertThrows(AccessRefusedException.class, () -> store.list("a/", ""));
+            assertThrows(AccessRefusedException.class, () -> store.open("a/1.seg", 0, 1).close());
+            assertEquals(1, store.list("b/", "").size());
+        }
     }
 }
