@@ -94,7 +94,7 @@ class BlockSizesTest
             while (reader.nextSequence() <= journal.durableSequence())
             {
                 reader.poll((sequence, buffer, offset, length) ->
-                    new Frames().matches(buffer, offset, length, sequence), 1_000);
+                    frames.matches(buffer, offset, length, sequence), 1_000);
             }
         }
     }

@@ -19,10 +19,10 @@ class ChronicleJournalTest extends JournalContractTest
     private final Frames frames = new Frames();
     private ChronicleJournal journal;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @Override

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
+import io.belay.wire.TestLevel;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ClientWindowsCodecTest
 {
@@ -99,8 +101,13 @@ class ClientWindowsCodecTest
         assertTrue(refused > 10_000, () -> "seed " + seed);
     }
 
+    static LongStream seeds()
+    {
+        return TestLevel.seeds(21, 1, 2, 5);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23, 24, 25})
+    @MethodSource("seeds")
     void shouldPreserveLookupsAndEncodingInRoundTrip(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);

@@ -9,12 +9,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 import com.sun.management.ThreadMXBean;
+import io.belay.wire.TestLevel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the deduplication table with a plain list of live frames, for random histories. */
@@ -52,8 +55,13 @@ class ClientWindowsModelTest
         }
     }
 
+    static LongStream seedsWithinLimits()
+    {
+        return TestLevel.seeds(1, 1, 2, 6);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @MethodSource("seedsWithinLimits")
     void shouldMatchModelWithinCapacity(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);
@@ -142,9 +150,14 @@ class ClientWindowsModelTest
         }
     }
 
+    static LongStream seedsBeyondLimits()
+    {
+        return TestLevel.seeds(11, 1, 1, 3);
+    }
+
     /** Far exceeds all limits: on clients, on retained frames and on superseded frames. */
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13})
+    @MethodSource("seedsBeyondLimits")
     void shouldNeverReportStoredSequenceAsNewBeyondCapacity(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);

@@ -23,6 +23,7 @@ import io.belay.journal.cycle.SummaryFile;
 import io.belay.sbe.journal.CycleHeaderEncoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
 import io.belay.wire.Crc32c;
+import io.belay.wire.TestLevel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class CorruptionTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", 1);
-    private static final int FLIPS = Integer.getInteger("belay.test.flips", 40);
+    private static final int FLIPS = Integer.getInteger("belay.test.flips", TestLevel.count(10, 40, 40));
     private static final int ENTRIES = 3000;
 
     @TempDir
@@ -41,10 +42,10 @@ class CorruptionTest
     private Path root;
     private Path queue;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @BeforeEach

@@ -13,6 +13,7 @@ import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.FrameBatchBuilder;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,7 +22,20 @@ final class Frames
 {
     static final long MARKET = 0x1122334455667788L;
 
-    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[2 << 20]);
+    /** Payloads repeat after this many bytes, so they are copied from, and compared with, two periods of the pattern. */
+    private static final int PERIOD = 256;
+    private static final byte[] PATTERN = new byte[2 * PERIOD];
+
+    static
+    {
+        for (int i = 0; i < PATTERN.length; i++)
+        {
+            PATTERN[i] = payload(0, i);
+        }
+    }
+
+    private final byte[] chunk = new byte[PERIOD];
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 << 10]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WalFrameEncoder frame = new WalFrameEncoder();
     private final Crc32c crc = new Crc32c();
@@ -51,6 +65,11 @@ final class Frames
         final long clientSequence,
         final int payloadLength)
     {
+        if (buffer.capacity() < Entry.FRAME_BYTES_OFFSET + payloadLength)
+        {
+            buffer.wrap(new byte[2 * payloadLength]);
+        }
+
         frame.wrapAndApplyHeader(buffer, 0, header)
             .marketId(marketId)
             .epoch(1L << 16)
@@ -62,9 +81,9 @@ final class Frames
             .clientSequence(clientSequence)
             .crc32c(0);
         buffer.putInt(Entry.PREFIX_LENGTH, payloadLength);
-        for (int i = 0; i < payloadLength; i++)
+        for (int i = 0; i < payloadLength; i += PERIOD)
         {
-            buffer.putByte(Entry.FRAME_BYTES_OFFSET + i, payload(txid, i));
+            buffer.putBytes(Entry.FRAME_BYTES_OFFSET + i, PATTERN, payload(txid, 0) & 0xFF, Math.min(PERIOD, payloadLength - i));
         }
 
         return sealed(Entry.FRAME_BYTES_OFFSET + payloadLength);
@@ -150,9 +169,12 @@ final class Frames
             return false;
         }
 
-        for (int i = 0; i < length - Entry.FRAME_BYTES_OFFSET; i++)
+        final int start = payload(number, 0) & 0xFF;
+        for (int i = Entry.FRAME_BYTES_OFFSET; i < length; i += PERIOD)
         {
-            if (entry.getByte(offset + Entry.FRAME_BYTES_OFFSET + i) != payload(number, i))
+            final int count = Math.min(PERIOD, length - i);
+            entry.getBytes(offset + i, chunk, 0, count);
+            if (!Arrays.equals(chunk, 0, count, PATTERN, start, start + count))
             {
                 return false;
             }

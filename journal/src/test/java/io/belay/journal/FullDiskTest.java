@@ -30,10 +30,10 @@ class FullDiskTest
     private final Frames frames = new Frames();
     private long nowMs = 1_800_000_000_000L;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     private long fillUp(final ChronicleJournal journal)

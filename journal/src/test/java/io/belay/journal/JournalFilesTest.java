@@ -36,10 +36,10 @@ class JournalFilesTest
     private byte[] lastByte;
     private int lastByteOffset;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @Test

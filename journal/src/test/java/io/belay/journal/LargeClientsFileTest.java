@@ -9,11 +9,13 @@ import java.util.List;
 
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.wire.FrameBatchBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deduplication tables of more than 1 MiB. */
+@Tag("slow")
 class LargeClientsFileTest
 {
     private static final int CYCLE_BYTES = 3 << 20;

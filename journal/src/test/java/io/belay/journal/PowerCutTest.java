@@ -18,7 +18,9 @@ import java.util.stream.Stream;
 
 import io.belay.journal.chronicle.JournalScan;
 import io.belay.journal.cycle.JournalPaths;
+import io.belay.wire.TestLevel;
 import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +31,7 @@ class PowerCutTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("belay.test.cuts", 8);
+    private static final int ROUNDS = Integer.getInteger("belay.test.cuts", TestLevel.count(4, 8, 8));
     /** In bytes. It divides no entry's length, so the cuts reach every offset within an entry. */
     private static final int CUT_STEP = 7;
 
@@ -38,10 +40,10 @@ class PowerCutTest
     private final StableDisk disk = new StableDisk();
     private final Frames frames = new Frames();
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @Test
@@ -147,6 +149,7 @@ class PowerCutTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverAcknowledgedPrefixAfterAnyTruncationOfLastPages() throws Exception
     {
         final Path root = directory.resolve("journal");
@@ -197,6 +200,7 @@ class PowerCutTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverAfterPowerFailureDuringRecovery() throws Exception
     {
         final Random random = new Random(SEED);
@@ -215,6 +219,7 @@ class PowerCutTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverWhenPowerFailureRestoresDataAfterGap() throws Exception
     {
         final Path torn = journalWithFilesThatWereNotSynced(0);
@@ -227,6 +232,7 @@ class PowerCutTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverWhenOnlySomeFilesAfterGapReappear() throws Exception
     {
         final Path unnamed = journalWithFilesThatWereNotSynced(1);

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
+import io.belay.wire.TestLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,16 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessTest
 {
     private final Journals journals = new Journals(mode());
-    private static final int KILLS = Integer.getInteger("belay.test.rounds", 3);
+    private static final int KILLS = Integer.getInteger("belay.test.rounds", TestLevel.count(2, 3, 3));
     private static final long SEED = Long.getLong("belay.test.seed", 1);
 
     @TempDir
     private Path directory;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     private Process endlessWriter() throws IOException

@@ -36,10 +36,10 @@ class RecoveryFuzzTest
     private final List<FuzzImage> images = new ArrayList<>();
     private int copies;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @BeforeEach

@@ -39,10 +39,10 @@ class SealingTest
     private final Frames frames = new Frames();
     private long nowMs = 1_800_000_000_000L;
 
-    /** Overridden by the subclass that tests direct I/O. */
+    /** Overridden by the subclass that tests the write mode QUEUE. */
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     private ChronicleJournal open(final long retentionBytes)

@@ -60,7 +60,6 @@ final class StableDisk implements Disk
         final Path file, final MappedByteBuffer map, final int offset, final int length) throws IOException
     {
         beginFsync();
-        kernel.fsyncRange(file, map, offset, length);
         final Inode inode = inode(file);
         inode.length = Files.size(file);
         for (int page = offset / PAGE; page <= (offset + length - 1) / PAGE; page++)
@@ -94,7 +93,6 @@ final class StableDisk implements Disk
     public synchronized void fsyncFile(final Path file, final FileChannel channel) throws IOException
     {
         beginFsync();
-        kernel.fsyncFile(file, channel);
         final Inode inode = inode(file);
         inode.pages.clear();
         readPages(file, inode);
@@ -105,7 +103,6 @@ final class StableDisk implements Disk
     public synchronized void fsyncDirectory(final Path directory) throws IOException
     {
         beginFsync();
-        kernel.fsyncDirectory(directory);
         directories.put(directory.toAbsolutePath(), names(directory));
     }
 

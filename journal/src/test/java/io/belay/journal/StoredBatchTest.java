@@ -36,7 +36,7 @@ class StoredBatchTest
 
     WriteMode mode()
     {
-        return WriteMode.QUEUE;
+        return WriteMode.DIRECT;
     }
 
     @Test

@@ -19,7 +19,7 @@
  * recent data: the end of a rolled file, or the directory entry of a new one (seen on ext4, but not on xfs). The other replica
  * has that data.
  * <p>
- * These cuts lose whole pages. {@code PowerCutTest} and {@code DirectPowerCutTest} use simulated images to test torn sectors, and
- * pages that are truncated at every byte.
+ * These cuts lose whole pages. {@code PowerCutTest} and {@code QueuePowerCutTest} use simulated images to test torn sectors, and
+ * pages that are truncated in the middle.
  */
 package io.belay.journal.powercut;

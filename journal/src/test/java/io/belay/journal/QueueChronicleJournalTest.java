@@ -1,0 +1,14 @@
+package io.belay.journal;
+
+import org.junit.jupiter.api.Tag;
+
+/** Runs the same tests in the write mode QUEUE. */
+@Tag("slow")
+class QueueChronicleJournalTest extends ChronicleJournalTest
+{
+    @Override
+    WriteMode mode()
+    {
+        return WriteMode.QUEUE;
+    }
+}
