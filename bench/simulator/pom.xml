@@ -88,6 +88,12 @@
       <artifactId>belay-transport</artifactId>
       <type>test-jar</type>
     </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-sbe-schemas</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -20,6 +20,7 @@ import io.belay.support.child.Jvm;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.DriverLivenessLock;
 import org.agrona.concurrent.CachedEpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ class DriverDirectoryTest
     }
 
     @Test
+    @Tag("slow")
     void shouldDetectNoDriverWhenRecentHeartbeatStopsAndProcessHasExited() throws IOException
     {
         assertEquals(-1, new DriverDirectory(copyOfALivingOne("dead")).livePid());
@@ -150,6 +152,7 @@ class DriverDirectoryTest
 
     /** The first program is killed, and the second returns from main. */
     @Test
+    @Tag("slow")
     void shouldCleanUpAfterProgramsThatDoNotCloseEmbeddedDriver() throws Exception
     {
         final Process killed = forgetful("waits");

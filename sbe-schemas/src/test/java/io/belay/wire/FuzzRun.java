@@ -32,12 +32,13 @@ public final class FuzzRun
      * Runs the rounds, and prints a summary.
      *
      * @param name the name of the input, for the summary and for failures.
-     * @param rounds the default number of rounds.
+     * @param rounds the number of rounds in {@code scripts/test --all}; the default level runs a fifth of them.
      * @param round the test to run in each round.
      */
     public static void of(final String name, final int rounds, final Round round)
     {
-        final long count = SECONDS > 0 ? Long.MAX_VALUE : Long.getLong("belay.fuzz.rounds", rounds);
+        final int levelRounds = TestLevel.count((rounds + 4) / 5, rounds, rounds);
+        final long count = SECONDS > 0 ? Long.MAX_VALUE : Long.getLong("belay.fuzz.rounds", levelRounds);
         final long beginNs = System.nanoTime();
         long done = 0;
         long detected = 0;

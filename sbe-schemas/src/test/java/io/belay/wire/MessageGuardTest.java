@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.Set;
 
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -89,6 +90,7 @@ class MessageGuardTest
 
     @ParameterizedTest
     @MethodSource("names")
+    @Tag("slow")
     void shouldAcceptOnlyMessagesThatDecodeWithinBoundsAfterAnyByteChange(final String name)
     {
         final byte[] message = SampleMessages.of(name);

@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.wire.TestLevel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,14 +24,14 @@ import java.util.stream.LongStream;
 /** Random worlds violate no property, and the same seed always gives the same world. */
 class RandomWorldsTest
 {
-    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", 20);
+    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", TestLevel.count(1, 8, 20));
     /** A world of files takes as long as about a hundred others. */
     private static final int SEEDS_PER_FILES = 10;
     /** Fewer worlds may all lack a degraded market, or a lease. */
     private static final int LEASE_SHARE_SEEDS_MIN = 20;
     /** A world with shards takes as long as several others, because it switches between threads. */
     private static final int SEEDS_PER_SHARDS = 5;
-    private static final int EXTRA_SHARD_SEEDS_MAX = 12;
+    private static final int EXTRA_SHARD_SEEDS_MAX = 15;
     /** A world with a state machine has many more frames than others. */
     private static final int SEEDS_PER_RUNNER = 4;
     private static final int RUNNER_SEEDS_MAX = 30;
@@ -36,26 +39,34 @@ class RandomWorldsTest
         "takeover", "start from a snapshot", "stopped by a newer version", "output deduplicated", "reply repeated",
         "reply to a primary NOT_PRIMARY", "gateway ended as REPLACED");
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
+    /** The results of the first seed, which several tests need. */
+    private static final Map<Mix, Result> FIRST_RESULTS = new EnumMap<>(Mix.class);
+
+    private record Result(long hash, Tally tally)
+    {
+    }
 
     @ParameterizedTest
     @EnumSource
     void shouldSatisfyAllInvariants(final Mix mix)
     {
-        final int count = Math.max(1, SEED_COUNT / seedsPerWorld(mix));
+        final boolean checksCoverage = SEED_COUNT > 1;
+        final int minimum = mix.hasStore() && checksCoverage ? LEASE_SHARE_SEEDS_MIN : 1;
+        final int count = Math.max(minimum, SEED_COUNT / seedsPerWorld(mix));
         final Tally tally = new Tally();
-        LongStream.range(FIRST_SEED, FIRST_SEED + count).forEach((seed) -> tally.add(run(seed, mix)));
+        LongStream.range(FIRST_SEED, FIRST_SEED + count).forEach((seed) -> tally.add(run(seed, mix).tally()));
 
-        if (mix.hasStore() && count >= LEASE_SHARE_SEEDS_MIN)
+        if (mix.hasStore() && checksCoverage)
         {
             assertLeasesServeManyReads(tally.storeAnswers);
         }
-        if (mix.hasShards() && count > 1)
+        if (mix.hasShards() && checksCoverage)
         {
             // A few worlds may lack a rare response by chance, but not many.
             for (long seed = FIRST_SEED + count; !areShardsExercised(tally.storeAnswers); seed++)
             {
                 assertTrue(seed < FIRST_SEED + count + EXTRA_SHARD_SEEDS_MAX, tally.storeAnswers::toString);
-                tally.add(run(seed, mix));
+                tally.add(run(seed, mix).tally());
             }
         }
     }
@@ -73,16 +84,21 @@ class RandomWorldsTest
         for (long seed = FIRST_SEED; !events.keySet().containsAll(RUNNER_EVENTS); seed++)
         {
             assertTrue(seed < FIRST_SEED + RUNNER_SEEDS_MAX, events::toString);
-            events.putAll(run(seed, Mix.RUNNER).runnerEvents);
+            events.putAll(run(seed, Mix.RUNNER).tally().runnerEvents);
         }
     }
 
-    private static Tally run(final long seed, final Mix mix)
+    private static Result run(final long seed, final Mix mix)
+    {
+        return FIRST_SEED == seed ? FIRST_RESULTS.computeIfAbsent(mix, (key) -> simulate(seed, mix)) : simulate(seed, mix);
+    }
+
+    private static Result simulate(final long seed, final Mix mix)
     {
         final SimRun run = SimRun.of(Schedule.of(seed, mix), false);
         assertNull(run.violation(), "seed " + seed + " of " + mix);
 
-        return run.tally();
+        return new Result(run.hash(), run.tally());
     }
 
     private static boolean areShardsExercised(final Map<String, Long> counts)
@@ -101,23 +117,19 @@ class RandomWorldsTest
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldBeDeterministicForSameSeed(final Mix mix)
     {
-        final int count = Mix.FILES == mix || mix.hasShards() || mix.hasRunner() ? 1 : 3;
+        final int count = Mix.FILES == mix || mix.hasShards() || mix.hasRunner() ? 1 : TestLevel.count(1, 1, 3);
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++)
         {
-            assertEquals(hash(seed, mix), hash(seed, mix), "seed " + seed);
+            assertEquals(run(seed, mix).hash(), simulate(seed, mix).hash(), "seed " + seed);
         }
     }
 
     @Test
     void shouldRunDifferentlyWithDifferentSeed()
     {
-        assertNotEquals(hash(1, Mix.CHANGES), hash(2, Mix.CHANGES));
-    }
-
-    private static long hash(final long seed, final Mix mix)
-    {
-        return SimRun.of(Schedule.of(seed, mix), false).hash();
+        assertNotEquals(run(1, Mix.CHANGES).hash(), run(2, Mix.CHANGES).hash());
     }
 }

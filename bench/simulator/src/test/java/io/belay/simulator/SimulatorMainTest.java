@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulator's command line, and the commands that it prints for the user to run next. */
@@ -57,6 +58,7 @@ class SimulatorMainTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReproducePlantedFaultWithPrintedReplayCommand()
     {
         assertEquals(1, run(List.of("--count", "1000", "--fault", "make-the-same-epoch-as-another-node")));
@@ -68,6 +70,7 @@ class SimulatorMainTest
     }
 
     @Test
+    @Tag("slow")
     void shouldPlayTheScenarioOfAFaultThatHasOne()
     {
         assertEquals(1, run(List.of("--fault", "cancel-after-the-release")));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ class QuickOptionTest
     @ValueSource(strings = {
         "latency", "throughput", "sweep", "floor", "compare --only belay", "changes", "recovery", "fanout", "links", "files",
         "kv", "engine", "redis", "watch"})
+    @Tag("slow")
     void shouldAnnounceDurationAndKeepQuickEstimateUnderTwoMinutes(final String command) throws IOException
     {
         final String full = firstLine(command);

@@ -14,11 +14,13 @@ import io.belay.bench.load.Specs;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FanoutGoals;
 import io.belay.driver.BelayDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Tag("slow")
 class AeronRecordingTest
 {
     private static final int COUNT = 2_000;

@@ -13,6 +13,7 @@ import io.belay.bench.load.InOrder;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Specs;
 import io.belay.driver.BelayDriver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 @SuppressWarnings("try")
+@Tag("slow")
 class AeronRoundTripTest
 {
     private static final String TERM_BYTES = Integer.toString(1 << 16);

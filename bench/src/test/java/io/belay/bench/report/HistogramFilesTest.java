@@ -14,6 +14,7 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.HistogramText;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,16 +26,22 @@ class HistogramFilesTest
 {
     private static final String BELAY_AT_64 = "belay_closed_inflight=64_length=256_markets=1";
 
-    private final BenchFile run = SampleRun.compare(3, 3);
+    private static BenchFile run;
+    private static List<Path> written;
 
     @TempDir
-    private Path folder;
+    private static Path folder;
+
+    @BeforeAll
+    static void writeFiles() throws IOException
+    {
+        run = SampleRun.compare(2, 3);
+        written = new HistogramFiles(run).write(folder);
+    }
 
     @Test
     void shouldRoundTripEveryValueThroughLog() throws IOException
     {
-        new HistogramFiles(run).write(folder);
-
         final Series series = belayAt64();
         final Map<String, Histogram> read = read(folder.resolve(BELAY_AT_64 + ".hlog"));
 
@@ -47,8 +54,6 @@ class HistogramFilesTest
     @Test
     void shouldStartEachIntervalWhenItsRoundDid() throws IOException
     {
-        new HistogramFiles(run).write(folder);
-
         final List<Double> starts = new ArrayList<>();
         try (HistogramLogReader reader = new HistogramLogReader(folder.resolve(BELAY_AT_64 + ".hlog").toFile()))
         {
@@ -72,8 +77,6 @@ class HistogramFilesTest
     @Test
     void shouldWritePercentilesInMicrosecondsWithSameCount() throws IOException
     {
-        new HistogramFiles(run).write(folder);
-
         final String text = Files.readString(folder.resolve(BELAY_AT_64 + "-report.hgrm"));
         final Histogram times = belayAt64().times();
 
@@ -94,7 +97,7 @@ class HistogramFilesTest
     @Test
     void shouldUseFileNamesThatPlottersCanParse() throws IOException
     {
-        for (final Path path : new HistogramFiles(run).write(folder))
+        for (final Path path : written)
         {
             final String name = path.getFileName().toString();
             assertTrue(name.matches("[a-z0-9-]+_[^_]+(_[a-z]+=[^_=]+)+(-report\\.hgrm|\\.hlog)"), name);

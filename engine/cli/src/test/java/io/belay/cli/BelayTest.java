@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.belay.node.cli.ExitCodes;
 import io.belay.system.CommandRun;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +202,7 @@ class BelayTest
 
     /** Standard input belongs to the process, which may read from it later. */
     @Test
+    @Tag("slow")
     void shouldLeaveStandardInputOpen()
     {
         final AtomicBoolean isClosed = new AtomicBoolean();

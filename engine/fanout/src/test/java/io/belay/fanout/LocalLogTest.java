@@ -13,6 +13,7 @@ import io.belay.wire.Entry;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ class LocalLogTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReleaseResourcesOfEachNodeInstance() throws IOException
     {
         assertEquals(1, mappedCount());

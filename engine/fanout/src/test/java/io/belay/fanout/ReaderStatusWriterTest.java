@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -172,6 +173,7 @@ class ReaderStatusWriterTest
 
     /** Remote readers can add names too. */
     @Test
+    @Tag("slow")
     void shouldEvictLongestStoppedReadersAtLimit() throws IOException
     {
         try (ReaderStatusWriter first = take("first", 3))

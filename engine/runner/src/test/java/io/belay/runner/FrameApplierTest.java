@@ -12,6 +12,7 @@ import io.belay.fanout.RunnerFrames;
 import io.belay.wire.Epoch;
 import io.belay.wire.SampleMessages;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -205,6 +206,7 @@ class FrameApplierTest
 
     /** As in https://github.com/camunda/camunda/issues/3257, timers must not starve everything else. */
     @Test
+    @Tag("slow")
     void shouldFireAMillionTimersInBoundedSteps()
     {
         replica.script = (text, step) -> LongStream.range(0, 1_000_000).forEach((id) -> step.schedule(id, 2_000 - id % 7));

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cases that need a controlled clock or very many datagrams. {@code EncryptedSocketTest} covers the others. */
@@ -204,6 +205,7 @@ class DatagramDecryptorTest
     }
 
     @Test
+    @Tag("slow")
     void shouldEvictLeastRecentlyActiveSender()
     {
         final DatagramEncryptor silent = newEncryptor();

@@ -23,6 +23,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.belay.support.lock.LivenessLocks;
 import org.agrona.concurrent.EpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,6 +84,7 @@ class DriverHeartbeatClockTest
 
     /** A killed driver leaves its last heartbeat behind. */
     @Test
+    @Tag("slow")
     void shouldDeclareDriverDeadOnlyWhenStaleHeartbeatStopsAdvancing() throws IOException
     {
         final EpochClock late = () -> System.currentTimeMillis() + HOUR_MS;

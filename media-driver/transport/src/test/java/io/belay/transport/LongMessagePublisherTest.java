@@ -21,6 +21,7 @@ import io.aeron.driver.ext.DebugReceiveChannelEndpoint;
 import io.aeron.driver.ext.RandomLossGenerator;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ class LongMessagePublisherTest
 
     @ParameterizedTest
     @CsvSource({"ipc,96", "ipc,65504", "udp,1408", "udp,65440"})
+    @Tag("slow")
     void shouldDeliverMessagesOfAnyLengthInOrderAcrossTerms(final String medium, final int mtuBytes)
     {
         final String channel = "ipc".equals(medium) ? Channels.ipc(Channels.FRAME_TERM_BYTES, mtuBytes) :

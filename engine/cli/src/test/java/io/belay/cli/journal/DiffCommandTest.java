@@ -13,6 +13,7 @@ import io.belay.journal.tools.WalEntries;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -235,6 +236,7 @@ class DiffCommandTest
     }
 
     @Test
+    @Tag("slow")
     void shouldCompareFromCommonStartAfterRetention() throws Exception
     {
         final WalEntries a = new WalEntries("BTC-USD");

@@ -22,6 +22,7 @@ import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -87,6 +88,7 @@ class DumpCommandTest
     }
 
     @Test
+    @Tag("slow")
     void shouldStopQuietlyWhenStandardOutputIsClosed() throws IOException
     {
         journal.fillFile(btc, 100);

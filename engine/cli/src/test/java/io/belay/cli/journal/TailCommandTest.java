@@ -22,6 +22,7 @@ import io.belay.journal.tools.read.EntryWalk;
 import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -407,6 +408,7 @@ class TailCommandTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReportNumberOfEntriesLostToRetention() throws Exception
     {
         try (TestJournal journal = new TestJournal(directory))

@@ -18,6 +18,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.support.child.Jvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,7 @@ class DriverCommandTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReplaceFilesOfKilledDriver() throws IOException, InterruptedException
     {
         final Path directory = folder.resolve("driver");
@@ -181,6 +183,7 @@ class DriverCommandTest
     }
 
     @Test
+    @Tag("slow")
     void shouldStartOnlyOneOfManyProcessesAndReportItToOthers() throws IOException, InterruptedException
     {
         final Path directory = folder.resolve("driver");

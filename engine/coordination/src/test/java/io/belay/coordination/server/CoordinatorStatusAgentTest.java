@@ -12,6 +12,7 @@ import io.belay.transport.Await;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.SourceListener;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,6 +23,7 @@ class CoordinatorStatusAgentTest
 
     /** The agent shares its thread with calls that block on the archive. */
     @Test
+    @Tag("slow")
     void shouldRespondAfterPauseLongerThanDriverTimeout() throws Exception
     {
         final GroupMembers members = Group.onFreePorts(1);

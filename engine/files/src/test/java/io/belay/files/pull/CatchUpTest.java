@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import io.belay.files.peer.ServedContent;
 import io.belay.files.peer.TestBytes;
 import io.belay.journal.Sha256;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The downloader's catch-up scans, and the progress that it reports. */
@@ -166,6 +167,7 @@ class CatchUpTest
     }
 
     @Test
+    @Tag("slow")
     void shouldMissNoneOfAHundredThousandFiles()
     {
         final int count = 100_000;

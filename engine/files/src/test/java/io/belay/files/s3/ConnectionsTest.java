@@ -30,6 +30,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -196,6 +197,7 @@ class ConnectionsTest
 
     /** HttpURLConnection has no write timeout, and closing a TLS socket normally waits for the blocked write. */
     @Test
+    @Tag("slow")
     void shouldTimeOutWhenATlsServerStopsReading() throws Exception
     {
         try (ServerSocket listener = tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress()))

@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.belay.files.store.SegmentStore;
@@ -86,6 +87,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
+    @Tag("slow")
     void shouldResumeTruncatedOrStalledResponse() throws IOException
     {
         final byte[] bytes = written(1_000_000);
@@ -124,6 +126,7 @@ class DownloadTest extends FaultRig
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForSlowResponseThatMakesProgress() throws IOException
     {
         store = store(1, SHORT_STALL_MS);

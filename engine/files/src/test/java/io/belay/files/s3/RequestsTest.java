@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -200,6 +201,7 @@ class RequestsTest extends FaultRig
     }
 
     @Test
+    @Tag("slow")
     void shouldRetryListingOnTruncatedStalledOrMissingResponse() throws IOException
     {
         written(10);

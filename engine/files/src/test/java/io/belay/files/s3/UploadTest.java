@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import io.belay.files.store.Content;
@@ -211,6 +212,7 @@ class UploadTest extends FaultRig
     }
 
     @Test
+    @Tag("slow")
     void shouldAbortStalledUploadButNotSlowOne() throws IOException
     {
         store = store(new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Map.of());

@@ -27,6 +27,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ class OperatorSocketTest
     }
 
     @Test
+    @Tag("slow")
     void shouldForgetTheOldestCommandThatNeverArrived() throws IOException
     {
         for (int i = 0; i <= CommandRegistry.DECISIONS_MAX; i++)

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
 import io.belay.transfer.FetchState;
+import io.belay.wire.TestLevel;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,7 +120,7 @@ class SnapshotTransferTest
     @Test
     void shouldCompleteDespiteRandomLossDuplicationAndCorruption()
     {
-        for (int seed = 1; seed <= 60; seed++)
+        for (int seed = 1; seed <= TestLevel.count(6, 30, 60); seed++)
         {
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);
@@ -155,6 +157,7 @@ class SnapshotTransferTest
     }
 
     @Test
+    @Tag("slow")
     void shouldResumeAfterDisconnectAtAnyMessage()
     {
         int messages = 0;
@@ -190,6 +193,7 @@ class SnapshotTransferTest
     }
 
     @Test
+    @Tag("slow")
     void shouldResumeAfterRequesterCrashAtAnyStep()
     {
         boolean isLast = false;
@@ -218,7 +222,7 @@ class SnapshotTransferTest
     @Test
     void shouldCompleteDespiteRandomCrashesOfBothNodes()
     {
-        for (int seed = 1; seed <= 40; seed++)
+        for (int seed = 1; seed <= TestLevel.count(4, 20, 40); seed++)
         {
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);

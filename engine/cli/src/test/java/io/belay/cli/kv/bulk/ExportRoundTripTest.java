@@ -25,6 +25,7 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import io.belay.cli.journal.print.CsvRows;
 import io.belay.clock.Hlc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +220,7 @@ class ExportRoundTripTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRecogniseAnExportThatIsCutOffAnywhere() throws IOException
     {
         add("a", "x,\"\u00FC");
@@ -250,6 +252,7 @@ class ExportRoundTripTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReadACorruptedExportCorrectlyOrNotAtAll() throws IOException
     {
         AWKWARD_TEXTS.stream().limit(8).forEach((text) -> add(text, text));

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 import io.belay.clock.Hlc;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -257,6 +258,7 @@ class RowReaderTest
     }
 
     @Test
+    @Tag("slow")
     void shouldOnlyReportErrorsForRandomInput() throws IOException
     {
         final Random random = new Random(4);

@@ -16,6 +16,7 @@ import java.util.Properties;
 
 import io.belay.kv.state.TestShard;
 import io.belay.support.child.Jvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ class NativeCodeTest
     }
 
     @Test
+    @Tag("slow")
     void shouldAllocateTheFileOnAFileSystemWithoutFallocate() throws IOException
     {
         final String output = growWhileFallocateFails("EOPNOTSUPP");
@@ -79,6 +81,7 @@ class NativeCodeTest
     }
 
     @Test
+    @Tag("slow")
     void shouldNotFillAFullDiskWithZeros() throws IOException
     {
         final String output = growWhileFallocateFails("ENOSPC");
@@ -87,6 +90,7 @@ class NativeCodeTest
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAnExceededQuota() throws IOException
     {
         final String output = growWhileFallocateFails("EDQUOT");

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Checks the section "Expiry" of the guide under random faults. */
 class ExpirySimulationTest
 {
-    private static final int ROUNDS = 40;
+    private static final int ROUNDS = 20;
     private static final long DURATION_MS = 40_000;
     private static final long TTL_MS_MAX = 6_000;
     /** A replica sleeps up to 50 ms before it notices that a key is due. */

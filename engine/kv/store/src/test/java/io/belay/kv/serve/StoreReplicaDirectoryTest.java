@@ -17,6 +17,7 @@ import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -257,6 +258,7 @@ class StoreReplicaDirectoryTest
     /** Pages are emptiest where two values fill one, and long values need free pages in a row. */
     @ParameterizedTest
     @CsvSource({ "150, 2000", "1400, 20", "2100, 20", "1000000, 1" })
+    @Tag("slow")
     void shouldHoldItsCapacityThroughChurnAndDeletes(final int length, final int batch) throws IOException
     {
         final Random random = new Random(length);
@@ -288,6 +290,7 @@ class StoreReplicaDirectoryTest
     /** Format 4 keeps the file at its limit all the time, because it removes only as much history as it must. */
     @ParameterizedTest
     @CsvSource({ "150, 200, 1", "150, 200, 100", "1400, 20, 100", "2100, 20, 100", "300000, 1, 100" })
+    @Tag("slow")
     void shouldAcceptSteadyOverwritesWithoutRepacking(final int length, final int batch, final int livePercent) throws IOException
     {
         final Random random = new Random(length);
