@@ -75,7 +75,7 @@ class AgentFailureTest
 
     @ParameterizedTest
     @EnumSource
-    void shouldTakeAndAnswerNothingAfterAnExceptionInTheOwnersAgent(final NodeConfig.Threading threading)
+    void shouldStopAcceptingAndRespondingAfterOwnerAgentThrows(final NodeConfig.Threading threading)
     {
         try (Cluster cluster = Cluster.withDriver(directory)
             .with("belay.market.w", "1").with("belay.market.standby", "").with("belay.threading", threading.name());

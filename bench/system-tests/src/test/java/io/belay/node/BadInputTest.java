@@ -163,7 +163,7 @@ class BadInputTest
     }
 
     @Test
-    void shouldCountAndReportWhatCannotBeRead()
+    void shouldCountAndReportMalformedMessages()
     {
         appendDurably();
         throwDefects(wal(ALPHA), WalFrameDecoder.SCHEMA_ID, WalFrameDecoder.TEMPLATE_ID, WalFrameDecoder.BLOCK_LENGTH,
@@ -208,7 +208,7 @@ class BadInputTest
     }
 
     @Test
-    void shouldLiveOnWhenAnythingAtAllIsSent()
+    void shouldSurviveArbitraryMessages()
     {
         System.out.println("seed " + SEED);
         final Publication[] publications = {wal(ALPHA), acks(ALPHA), wal(BETA), acks(BETA), appends()};

@@ -94,7 +94,7 @@ class FaultTest
     }
 
     @Test
-    void shouldEndWithTheDriver()
+    void shouldStopWhenDriverStops()
     {
         startPair();
         final BelayClient client = connect();
@@ -132,7 +132,7 @@ class FaultTest
     }
 
     @Test
-    void shouldTellClientsWhenItStopsInOrder()
+    void shouldNotifyClientsOnGracefulShutdown()
     {
         cluster.with("belay.replica.timeout", "30s"); // A busy disk may delay the standby, which must cause no error.
         startPair();
@@ -157,7 +157,7 @@ class FaultTest
     }
 
     @Test
-    void shouldFinishWhatAClientThatLeftHadInFlight()
+    void shouldCompleteInFlightAppendsOfDisconnectedClient()
     {
         startPair();
         final BelayClient leaving = connect();
@@ -172,7 +172,7 @@ class FaultTest
     }
 
     @Test
-    void shouldRefuseAndThenGoOnWhileTheStandbyIsAwayWithAppendsInFlight()
+    void shouldRefuseAndThenResumeWhenStandbyFailsWithAppendsInFlight()
     {
         startPair();
         final BelayClient client = connect();

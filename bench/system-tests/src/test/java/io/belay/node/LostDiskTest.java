@@ -43,18 +43,18 @@ class LostDiskTest
     }
 
     @Test
-    void shouldFillTheOwnersDiskFromTheStandby() throws IOException
+    void shouldResyncWipedOwnerFromStandby() throws IOException
     {
-        shouldFillTheDiskOf(ALPHA);
+        assertResyncsWipedNode(ALPHA);
     }
 
     @Test
-    void shouldFillTheStandbysDiskFromTheOwner() throws IOException
+    void shouldResyncWipedStandbyFromOwner() throws IOException
     {
-        shouldFillTheDiskOf(BETA);
+        assertResyncsWipedNode(BETA);
     }
 
-    private void shouldFillTheDiskOf(final String lost) throws IOException
+    private void assertResyncsWipedNode(final String lost) throws IOException
     {
         cluster = Cluster.withDriver(directory);
         RunningNode alpha = cluster.start(ALPHA);

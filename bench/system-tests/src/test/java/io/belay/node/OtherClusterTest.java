@@ -123,7 +123,7 @@ class OtherClusterTest
     }
 
     @Test
-    void shouldRefuseAStandbyThatHoldsLessOfAnotherHistory() throws IOException
+    void shouldRejectStandbyWithShorterLogOfAnotherCluster() throws IOException
     {
         live("there", 2);
         live("here", 5);
@@ -131,7 +131,7 @@ class OtherClusterTest
     }
 
     @Test
-    void shouldRefuseAStandbyThatHoldsMoreOfAnotherHistory() throws IOException
+    void shouldRejectStandbyWithLongerLogOfAnotherCluster() throws IOException
     {
         live("there", 5);
         live("here", 2);
@@ -139,7 +139,7 @@ class OtherClusterTest
     }
 
     @Test
-    void shouldNotStepDownForANodeThatCameToOwnAnotherHistory() throws IOException
+    void shouldNotStepDownForOwnerOfAnotherCluster() throws IOException
     {
         liveAndPromoteBeta(false);
         live("here", 5);
@@ -147,7 +147,7 @@ class OtherClusterTest
     }
 
     @Test
-    void shouldSayWhyNobodyOwnsAMarketWhoseOwnerHoldsAnotherHistory() throws IOException
+    void shouldExplainMissingOwnerWhenItsLogIsFromAnotherCluster() throws IOException
     {
         liveAndPromoteBeta(true);
         live("here", 5);

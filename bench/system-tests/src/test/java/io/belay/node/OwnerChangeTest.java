@@ -95,7 +95,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldRefuseToPromoteAStandbyWhoseOwnerMayGoOnAlone()
+    void shouldRefusePromotionWhenOwnerMayRunDegraded()
     {
         cluster.with("belay.market.standby.lost", "DEGRADE");
         startPair();
@@ -118,7 +118,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldGoOnAloneWhenTheOwnerIsSilentAndOnTwoDisksWhenItIsBack()
+    void shouldRunDegradedAfterOwnerTimeoutAndReturnToW2WhenItRejoins()
     {
         startPair();
         appendDurably(cluster.connect(ALPHA).market(BTC), "a", 2);
@@ -141,7 +141,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldGoOnWithoutAnOperatorWhereThatIsConfigured()
+    void shouldFailOverAutomaticallyWhenConfigured()
     {
         // After a late takeover, beta would already have timed out alpha as its standby, without logging it.
         cluster.with("belay.market.failover.after", "500ms").with("belay.replica.timeout", "4s");
@@ -161,7 +161,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldShowANodeWhosePlaceAnotherOneHasTakenAsASpareAndRefuseItsPromotion()
+    void shouldShowReplacedNodeAsSpareAndRefuseItsPromotion()
     {
         cluster.withGamma();
         startPair();
@@ -190,7 +190,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldNotAppendAgainAtTheNewOwnerWhatTheOldOneHadAppended()
+    void shouldDeduplicateAtNewOwnerAppendsStoredByOldOwner()
     {
         startPair();
         final BelayClient.Context context = cluster.context(ALPHA).clientId(4711);
@@ -219,7 +219,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldLeaveOneOwnerAndNameWhatIsLostWhenAnOldOneComesBackAfterAForcedPromotion()
+    void shouldKeepOneOwnerAndReportLossWhenOldOwnerReturnsAfterForcedPromotion()
     {
         cluster.with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "200ms");
         startPair();
@@ -247,7 +247,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldHandOverWhenTheOwnerAnswersAndBackAgain()
+    void shouldHandOverAndBackWhileOwnerIsResponsive()
     {
         startPair();
         final BelayClient atAlpha = cluster.connect(ALPHA);
@@ -279,7 +279,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldShowATradingProcessOnlyAPauseWhenItsMarketGoesToAndFro()
+    void shouldOnlyPauseClientDuringRepeatedHandovers()
     {
         startPair();
         final List<Outcome> outcomes = new ArrayList<>();
@@ -316,7 +316,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldGoOnAtTheStandbyWhenTheOwnersProcessEnds()
+    void shouldContinueAtStandbyWhenOwnerProcessExits()
     {
         startPair();
         final Market market = cluster.connect(ALPHA).market(BTC);
@@ -329,7 +329,7 @@ class OwnerChangeTest
     }
 
     @Test
-    void shouldGoOnAloneByPolicyAndOnTwoDisksWhenTheStandbyIsBack()
+    void shouldRunDegradedByPolicyAndReturnToW2WhenStandbyRejoins()
     {
         cluster.with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "200ms");
         startPair();

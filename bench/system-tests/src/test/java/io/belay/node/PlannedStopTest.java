@@ -47,7 +47,7 @@ class PlannedStopTest
 
     /** A crash would be noticed only after an hour, so the takeover must come from the graceful shutdown. */
     @Test
-    void shouldGoOnAtTheNodeThatIsLeftAndAtItsOwnWhenThatIsBack()
+    void shouldContinueAtRemainingNodeAndFailBackAfterRestart()
     {
         // A graceful shutdown skips a peer that looks unresponsive or stalled, as one can on a busy machine.
         cluster = Cluster.withDriver(directory).with("belay.market.failover.after", "1h")

@@ -33,7 +33,7 @@ class RelaunchTest
     private Path directory;
 
     @Test
-    void shouldLeaveNothingOfANodeThatHasLostItsDriver()
+    void shouldReleaseAllResourcesAfterDriverLoss()
     {
         try (Cluster cluster = Cluster.withoutDriver(directory).with("belay.market.w", "1").with("belay.market.standby", ""))
         {
@@ -59,7 +59,7 @@ class RelaunchTest
     }
 
     @Test
-    void shouldNotBeginAgainWhenTheJournalFailedWhileTheNodeClosed() throws Exception
+    void shouldNotRelaunchWhenJournalFailedDuringClose() throws Exception
     {
         try (Cluster cluster = solo())
         {
@@ -86,7 +86,7 @@ class RelaunchTest
 
     /** As on a full disk: everything is durable except the marker of the clean stop. */
     @Test
-    void shouldBeginAgainWhenOnlyTheMarkOfTheStopIsMissing() throws IOException
+    void shouldRelaunchWhenOnlyShutdownMarkerIsMissing() throws IOException
     {
         try (Cluster cluster = solo())
         {

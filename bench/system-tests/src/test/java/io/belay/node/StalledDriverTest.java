@@ -24,7 +24,7 @@ class StalledDriverTest
     private Path directory;
 
     @Test
-    void shouldSayThatTheDriverIsGoneWhenItStopsWhileTheNodeStarts() throws InterruptedException
+    void shouldReportDriverLossWhenDriverStallsDuringStartup() throws InterruptedException
     {
         final MediaDriver.Context context = new MediaDriver.Context()
             .aeronDirectoryName(directory.resolve("aeron").toString())

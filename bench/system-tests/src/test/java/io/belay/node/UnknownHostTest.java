@@ -58,7 +58,7 @@ class UnknownHostTest
     }
 
     @Test
-    void shouldServeWhatItCanAndFindThePeerWhenItsNameIsKnown()
+    void shouldServeWithoutPeerAndConnectOnceItsNameResolves()
     {
         final RunningNode beta = cluster.start(BETA);
         final RunningNode first = cluster.start(ALPHA);

@@ -134,7 +134,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldAnswerUsageWhenTheChannelIsNone() throws IOException
+    void shouldExitWithUsageErrorOnInvalidChannel() throws IOException
     {
         journal(1, 1);
         for (final String wrong : List.of("aeron:udp", "aeron:", "aeron:carrier-pigeon", "aeron:udp?mtu=8k", "udp:"))
@@ -148,7 +148,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldAnswerUnreachableWhenThereIsNoDriver() throws IOException
+    void shouldExitUnreachableWithoutDriver() throws IOException
     {
         journal(1, 1);
         stop(); // An Aeron client that loses its driver would exit the JVM.
@@ -176,7 +176,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldAnswerPreconditionWhenTheDriverRefusesTheChannel() throws IOException
+    void shouldFailPreconditionWhenDriverRejectsChannel() throws IOException
     {
         journal(1, 1);
         assertEquals(6, replay("aeron:udp?endpoint=no.such.host.invalid:1"), err.toString());
@@ -185,7 +185,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldRefuseAFrameThatIsLongerThanTheChannelTakes() throws IOException
+    void shouldRejectFrameTooLongForChannel() throws IOException
     {
         journal(1, 9_000);
         try (Subscription subscription = aeron.addSubscription(SHORT_IPC, STREAM_ID))
@@ -250,7 +250,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldSayHowToGoOnWhenItIsStoppedWhileTheSubscriberIsSlow() throws IOException, InterruptedException
+    void shouldPrintHowToResumeWhenStoppedWithSlowSubscriber() throws IOException, InterruptedException
     {
         final List<String> texts = journal(2_000, 300);
         final AtomicInteger exitCode = new AtomicInteger();
@@ -280,7 +280,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldSayHowToGoOnWhenItsProcessIsTerminated() throws IOException, InterruptedException
+    void shouldPrintHowToResumeWhenTerminated() throws IOException, InterruptedException
     {
         journal(3, 10);
         final Path words = directory.resolve("words");
@@ -319,7 +319,7 @@ class AeronReplayTest
     }
 
     @Test
-    void shouldAnswerUnreachableWhenTheDriverIsLost() throws IOException, InterruptedException
+    void shouldExitUnreachableOnDriverLoss() throws IOException, InterruptedException
     {
         journal(1, 1);
         final AtomicInteger exitCode = new AtomicInteger();

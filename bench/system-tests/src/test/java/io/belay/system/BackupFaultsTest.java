@@ -153,7 +153,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldUploadAgainWhatIsLostOrTruncated() throws IOException
+    void shouldReuploadMissingOrTruncatedObjects() throws IOException
     {
         cluster.startNodes();
         final Child process = cluster.files().start(ALPHA);
@@ -212,7 +212,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldUploadOtherMarketsWhileOneFailsAndSaySoAtShutdown() throws IOException
+    void shouldUploadOtherMarketsWhileOneFailsAndReportItAtShutdown() throws IOException
     {
         Files.writeString(folder(QUIET), "a file where the market's folder belongs");
         cluster.startNodes();
@@ -228,7 +228,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldKeepWhatWasReadButNotStoredAndAllBeforeTheFirstStart()
+    void shouldRetainEntriesNotYetUploadedEvenBeforeFirstStart()
     {
         cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         cluster.startNodes();
@@ -252,7 +252,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldNotCallTheFilesMarketBackedUpWhileItsFilesAreNot() throws IOException
+    void shouldNotReportFilesMarketAsBackedUpBeforeItsFiles() throws IOException
     {
         cluster.with(FilesKeys.MARKET, QUIET);
         final Path obstacle = Files.writeString(cold.resolve("announced"), "a file where their folder belongs");
@@ -304,7 +304,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldKeepARehearsalOnBothNodesOutOfProductionsPlaceAndLetItUseItsOwn() throws IOException
+    void shouldRestrictRehearsalOnBothNodesToItsOwnColdTier() throws IOException
     {
         cluster.startNodes();
         cluster.files().start(ALPHA);
@@ -332,7 +332,7 @@ class BackupFaultsTest
     }
 
     @Test
-    void shouldNotReportAConflictBesideAStandbyThatIsFilledAfterARecovery() throws IOException
+    void shouldNotReportConflictAtStandbyResyncingAfterRecovery() throws IOException
     {
         cluster.startNodes();
         cluster.files().start(ALPHA);

@@ -160,7 +160,7 @@ class BackupStatusTest
     }
 
     @Test
-    void shouldShowThatARealProcessCannotUploadOnAQuietMarketAndThatItHasStopped() throws IOException
+    void shouldShowUploadFailureOnIdleMarketAndStoppedProcess() throws IOException
     {
         final Path cold = Files.createDirectory(directory.resolve("cold"));
         final Path away = directory.resolve("unmounted");

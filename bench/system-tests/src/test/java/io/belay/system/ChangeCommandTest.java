@@ -64,7 +64,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldRefuseWithAReasonWhatCannotBe()
+    void shouldRefuseInvalidChangeWithReason()
     {
         assertEquals(2, run("promote", "--node", BETA).code(), "of which market?");
         assertEquals(2, run("promote", "--node", BETA, "--market", "BTC-USD", "--timeout", "5").code());
@@ -89,7 +89,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldSayWhoKeepsAMarketThen()
+    void shouldPrintResultingPlacement()
     {
         final CommandRun handover = run("handover", "--node", ALPHA, "--market", "BTC-USD", "--to", BETA);
         assertEquals(0, handover.code(), handover::toString);
@@ -101,7 +101,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldReleaseADeadStandbyOnlyWhenItsDiskIsVouchedFor()
+    void shouldReleaseDeadStandbyOnlyWhenDiskIsConfirmedWiped()
     {
         beta.close();
         Await.until("the standby missed", () -> !"LIVE".equals(alpha.market("BTC-USD").state()));
@@ -118,7 +118,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldReplaceAStandbyThatLives()
+    void shouldReplaceRunningStandby()
     {
         cluster.start(GAMMA);
         Await.until("gamma heard", () ->
@@ -129,7 +129,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldReplaceAMachineThatIsGoneInAllItsMarkets()
+    void shouldReplaceLostMachineInAllItsMarkets()
     {
         final CommandRun none = run("assign", "--node", ALPHA, "--all-of", GAMMA, "--standby", BETA);
         assertEquals(6, none.code(), none::toString);
@@ -147,7 +147,7 @@ class ChangeCommandTest
     }
 
     @Test
-    void shouldNotRebalanceWhatIsOnOneDisk()
+    void shouldNotRebalanceDegradedMarket()
     {
         beta.close();
         Await.until("the standby missed", () -> !"LIVE".equals(alpha.market("BTC-USD").state()) &&

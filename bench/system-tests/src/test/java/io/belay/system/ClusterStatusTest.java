@@ -68,7 +68,7 @@ class ClusterStatusTest
     }
 
     @Test
-    void shouldRefuseWhatNamesNothing() throws IOException
+    void shouldRejectEmptyConfigurationAndInvalidEventsArguments() throws IOException
     {
         final CommandRun empty =
             CommandRun.of("cluster", "status", "--config", Files.writeString(directory.resolve("empty"), "").toString());
@@ -79,7 +79,7 @@ class ClusterStatusTest
     }
 
     @Test
-    void shouldShowAKilledOwnerAndKeepWhatHappened()
+    void shouldShowKilledOwnerAndRecordEvents()
     {
         final RunningNode beta = cluster.start(BETA);
         try (Child alpha = Child.belay("node", cluster.file(ALPHA).toString()).awaitLine("READY"))
@@ -123,7 +123,7 @@ class ClusterStatusTest
     }
 
     @Test
-    void shouldKeepEachRefusalToStartOnce()
+    void shouldRecordEachStartupRefusalOnce()
     {
         cluster.start(BETA);
         for (int i = 0; i < 2; i++)

@@ -90,7 +90,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldRefuseToRunWithoutAPlaceOrAsTheSecondInAFolder()
+    void shouldRefuseToRunWithInvalidSettingsOrLockedDirectory()
     {
         expect(2, "there is nothing to do", cluster.files().command(ALPHA, "run", "-Dbelay.files.cold="));
         expect(2, "did you mean 'belay.files.rate'", cluster.files().command(ALPHA, "run", "-Dbelay.files.rat=1m"));
@@ -105,7 +105,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldRefuseARebuildThatCannotBeAndLeaveNoJournal() throws IOException
+    void shouldRefuseImpossibleRebuildAndLeaveNoJournal() throws IOException
     {
         expect(6, "contains no market", belay("rebuild", copy, "--from", cold));
         cluster.startNodes();
@@ -149,7 +149,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldFillAStoreThatWasEmptiedAndCutOneMarketOfSeveral() throws IOException
+    void shouldRefillWipedObjectStoreAndRebuildOneMarketToTxid() throws IOException
     {
         cluster.with("belay.markets", BTC + ",QUIET");
         cluster.startNodes();
@@ -203,7 +203,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldBringAMarketBackFromS3WhenBothDisksAreLostAndGoOnThere() throws IOException
+    void shouldRestoreMarketFromS3AndContinueAfterBothDisksAreLost() throws IOException
     {
         try (S3Proxy s3 = S3Proxy.start(Files.createDirectory(directory.resolve("s3"))))
         {
@@ -266,7 +266,7 @@ class ColdTierTest
     }
 
     @Test
-    void shouldWaitForAStoreThatIsAwayWhileTheNodeKeepsItsFramesAndGiveThemToALateReader() throws IOException
+    void shouldRetainFramesDuringObjectStoreOutageAndServeThemToLateReader() throws IOException
     {
         cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         cluster.startNodes();

@@ -66,7 +66,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoMember() throws Exception
+    void shouldRejectNonMember() throws Exception
     {
         assertRefusal(2, "--config", "cluster", "status");
         assertRefusal(2, "'belay.coordination.members=c1' (-D) 'c1' is not name@host:port",
@@ -93,7 +93,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldShowWhoIsAwayAndWhetherTheOthersDecide() throws Exception
+    void shouldShowUnreachableMembersAndQuorum() throws Exception
     {
         final Coordinators coordinators = Cluster.withoutDriver(directory).withCoordinators(3).coordinators();
         final GroupMembers members = coordinators.members();
@@ -153,7 +153,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldSayThatItWaitsForOthersAndWhenItTakesPart()
+    void shouldLogWaitingForPeersAndJoining()
     {
         final String members = Cluster.withoutDriver(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS);
         final Child first = coordinator(members, "c1").awaitLine("belay: this coordinator is waiting for a quorum");
@@ -166,7 +166,7 @@ class CoordinatorTest
     }
 
     @Test
-    void shouldRunAgainAtOnceWhenItWasKilledAndEndWhenItIsTold()
+    void shouldRestartImmediatelyAfterKillAndStopOnSignal()
     {
         final String members = "c1@127.0.0.1:" + UdpPorts.free(5);
         coordinator(members, "c1").awaitLine("READY coordinator member=" + members).kill();

@@ -70,7 +70,7 @@ class DiscardedHistoryTest
     }
 
     @Test
-    void shouldNotGiveBackTheStateOfAHistoryThatWasGivenUp() throws IOException
+    void shouldNotRestoreSnapshotOfDiscardedHistory() throws IOException
     {
         cluster = Cluster.withDriver(directory)
             .with("belay.market.standby.lost", "DEGRADE").with("belay.market.degrade.after", "200ms");

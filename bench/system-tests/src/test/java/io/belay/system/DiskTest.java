@@ -253,7 +253,7 @@ class DiskTest
     }
 
     @Test
-    void shouldGoOnByItselfWhenTheDiskOfTheStandbyWasFull() throws Exception
+    void shouldResumeAutomaticallyAfterStandbyDiskWasFull() throws Exception
     {
         cluster.with("belay.markets", PAIR).with("belay.market.w", "2").with("belay.market.standby", BETA);
         onASmallDisk(BETA, (ballast) ->
@@ -289,7 +289,7 @@ class DiskTest
     }
 
     @Test
-    void shouldRefuseToStartWithWordsWhenSharedMemoryIsFull() throws Exception
+    void shouldRefuseToStartWithMessageWhenSharedMemoryIsFull() throws Exception
     {
         onASmallDisk("shm", (ballast) ->
         {
@@ -309,7 +309,7 @@ class DiskTest
     }
 
     @Test
-    void shouldGoOnAtTheStandbyWhileTheDiskOfALivingOwnerStandsStill() throws Exception
+    void shouldFailOverWhenDiskOfRunningOwnerStalls() throws Exception
     {
         cluster.with("belay.markets", PAIR).with("belay.market.w", "2").with("belay.market.standby", BETA)
             .with("belay.market.failover.after", "500ms").with("belay.disk.timeout", "500ms");
@@ -334,7 +334,7 @@ class DiskTest
     }
 
     @Test
-    void shouldSayThatAFileSystemIsNotWrittenPastItsPageCache() throws Exception
+    void shouldReportFileSystemWithoutDirectIo() throws Exception
     {
         on("ramfs", ALPHA, (ballast) ->
         {
@@ -346,7 +346,7 @@ class DiskTest
 
     @ParameterizedTest
     @EnumSource(WriteMode.class)
-    void shouldEndWithWordsWhenTheDiskRefusesToSyncAndLoseNothing(final WriteMode mode) throws Exception
+    void shouldExitWithMessageAndLoseNothingWhenFsyncFails(final WriteMode mode) throws Exception
     {
         cluster.with("belay.journal.write.mode", mode.name());
         try (Child node = Child.belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");

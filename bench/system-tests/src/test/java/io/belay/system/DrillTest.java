@@ -56,7 +56,7 @@ class DrillTest
     }
 
     @Test
-    void shouldSayHowToGetBackWhenTheStandbyDiesMeanwhileAndThenRefuse() throws Exception
+    void shouldPrintRecoveryStepsWhenStandbyDiesDuringDrillAndThenRefuse() throws Exception
     {
         assertEquals(2, CommandRun.of("drill").code());
         assertEquals(2, CommandRun.of(drill(ALPHA, "--market", BTC, "--hold", "5")).code());
@@ -82,7 +82,7 @@ class DrillTest
     }
 
     @Test
-    void shouldGoThereAndBackAtEitherNodeAlsoWhenItIsTerminated()
+    void shouldHandOverAndBackFromEitherNodeEvenWhenTerminated()
     {
         final CommandRun text = CommandRun.of(drill(ALPHA, "--market", BTC, "--hold", "0"));
         assertEquals(0, text.code(), text::toString);

@@ -100,7 +100,7 @@ class DryRunTest
     }
 
     @Test
-    void shouldForetellWhatAnOwnerDoesThatAnswers()
+    void shouldPredictResultWithResponsiveOwner()
     {
         startNodes();
         assertRefused("promote --node beta --market XRP-USD", "does not know the market");
@@ -129,7 +129,7 @@ class DryRunTest
     }
 
     @Test
-    void shouldForetellNoLossWhenTheStandbyOfADeadOwnerMayGoAlone()
+    void shouldPredictNoLossWhenStandbyOfDeadOwnerMayRunDegraded()
     {
         startNodes();
         Await.until("the right is known", () -> MayGoAlone.STANDBY == beta.market(BTC).mayGoAlone());
@@ -140,7 +140,7 @@ class DryRunTest
     }
 
     @Test
-    void shouldForetellLossWhenTheDeadOwnerMayHaveGoneAlone()
+    void shouldPredictLossWhenDeadOwnerMayHaveRunDegraded()
     {
         cluster.with("belay.market.standby.lost", "DEGRADE");
         startNodes();
@@ -152,7 +152,7 @@ class DryRunTest
     }
 
     @Test
-    void shouldSayThatTheCoordinatorsDecide()
+    void shouldReportThatCoordinatorsDecide()
     {
         cluster.withCoordinators(1).with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "1h");
         cluster.coordinators().start("c1");
@@ -166,7 +166,7 @@ class DryRunTest
     }
 
     @Test
-    void shouldForetellWhatNeedsAStandbyThatIsAway()
+    void shouldPredictChangesThatNeedUnreachableStandby()
     {
         startNodes();
         beta.crash();

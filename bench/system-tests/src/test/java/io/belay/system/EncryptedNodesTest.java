@@ -95,13 +95,13 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldNotStartBesideADriverThatDoesNotSealWhenLinksMustBeSealed()
+    void shouldNotStartWithUnencryptedDriverWhenEncryptionIsRequired()
     {
         assertRefused("does not encrypt: start it with belay.link.secret.file", "belay.link", "sealed");
     }
 
     @Test
-    void shouldNotStartBesideADriverThatStillSendsPlainOrCannotSealItsDatagrams()
+    void shouldNotStartWhenDriverSendsPlaintextOrMtuIsTooLargeToEncrypt()
     {
         cluster.machine(ALPHA).writeSecrets("plain", secret);
 
@@ -124,7 +124,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldShowNoSecretThatWasTypedInPlaceOfAFile()
+    void shouldNotRevealSecretGivenInsteadOfFileName()
     {
         for (final String command : List.of("link check", "link new", "status", "node"))
         {
@@ -134,7 +134,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldSayThatTheOtherNodeHasAnotherSecretUntilItHasTheSame()
+    void shouldReportSecretMismatchUntilResolved()
     {
         cluster.machine(ALPHA).writeSecrets(secret);
         cluster.machine(BETA).writeSecrets(next);
@@ -151,7 +151,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldSayAtBothNodesThatOnlyOneSeals()
+    void shouldReportOneSidedEncryptionAtBothNodes()
     {
         cluster.machine(ALPHA).writeSecrets(secret);
         final RunningNode alpha = cluster.start(ALPHA);
@@ -164,7 +164,7 @@ class EncryptedNodesTest
 
     /** The node only advertises that address to its clients, and sends nothing to it. */
     @Test
-    void shouldWarnOfOpenLinksToOtherMachinesUnlessTheOperatorVouchesForTheNetwork()
+    void shouldWarnOfPlaintextRemoteLinksUnlessNetworkIsTrusted()
     {
         final String[] elsewhere = {"belay.node.beta.clients", "192.0.2.8:20125"};
         final RunningNode alone = cluster.start(ALPHA);
@@ -181,7 +181,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldStartButWarnWhenSealedLinksAcceptPlaintextOrASecretMayBeGuessed()
+    void shouldStartButWarnWhenEncryptedLinksAcceptPlaintextOrSecretIsWeak()
     {
         cluster.machine(ALPHA).writeSecrets("password".repeat(4), "plain");
         final RunningNode alpha = cluster.start(ALPHA, "belay.link", "sealed");
@@ -194,7 +194,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldMakeALineWithARoleAndAName() throws IOException
+    void shouldGenerateSecretWithRoleAndName() throws IOException
     {
         for (final String options : List.of("--role reader", "--name risk", "--role read --name a/b"))
         {
@@ -212,7 +212,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldShowABadFileAndSayWhenItsDriverStopsSealing()
+    void shouldReportInvalidSecretFileAndDriverThatStopsEncrypting()
     {
         cluster.machine(ALPHA).writeSecrets(secret);
         final RunningNode alpha = cluster.start(ALPHA, "belay.link", "sealed");
@@ -225,7 +225,7 @@ class EncryptedNodesTest
     }
 
     @Test
-    void shouldRefuseNoAppendWhileSealingIsSwitchedOnAndTheSecretReplaced() throws Exception
+    void shouldRefuseNoAppendWhileEnablingEncryptionAndRotatingSecret() throws Exception
     {
         cluster.machine(ALPHA).writeSecrets("plain");
         cluster.machine(BETA).writeSecrets("plain");

@@ -232,7 +232,7 @@ class KvCompactionTest
     }
 
     @Test
-    void shouldResolveAWriteToAQuietStoreForTheWholeHistory()
+    void shouldResolveWriteToIdleStoreThroughoutHistoryWindow()
     {
         final List<Answer> answers = new ArrayList<>();
         final BelayStore writer =

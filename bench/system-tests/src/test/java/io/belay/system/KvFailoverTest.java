@@ -201,7 +201,7 @@ class KvFailoverTest
     }
 
     @Test
-    void shouldNotTakeTheDataOfAReplicaThatIsCutOffForCurrent()
+    void shouldNotServeStaleDataOfPartitionedReplicaAsCurrent()
     {
         final BelayStore cutOff = cluster.stores().connect(cluster.stores().context(STORE).copy(owner).timeoutNs(BRIEF_NS));
         final long opened = store.put("trading", "open");

@@ -175,7 +175,7 @@ class KvKillTest
     }
 
     @Test
-    void shouldLoseAndDoubleNothingWhenTheOwnersStoreOrNodeOrBothAreKilled()
+    void shouldNeitherLoseNorDuplicateWhenOwnerStoreOrNodeOrBothAreKilled()
     {
         System.out.println("-Dbelay.test.seed=" + seed);
         cluster = Cluster.withDriver(directory).withStore(STORE)

@@ -263,7 +263,7 @@ class KvMonitoringTest
     }
 
     @Test
-    void shouldTellAbsentShardsFromDeadOnesAndShowAStuckMove() throws IOException
+    void shouldDistinguishAbsentFromDeadShardsAndShowStuckMove() throws IOException
     {
         newCluster().withStore(STORE, "second", "far", "spare");
         Map.of(STORE, ALPHA, "far", BETA).forEach((market, node) -> cluster.with("belay.market." + market + ".owner", node)
@@ -308,7 +308,7 @@ class KvMonitoringTest
     }
 
     @Test
-    void shouldTellAShortenedHistoryFromAFullStore() throws IOException
+    void shouldDistinguishShortenedHistoryFromFullStore() throws IOException
     {
         final BelayStore store = newCluster(STORE).startAll().stores().connect(STORE);
         StoreCalls.awaitEqual(store);

@@ -93,7 +93,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldRefuseASecondProcessAndSayWhereNativeCodeCannotRun()
+    void shouldRefuseSecondProcessAndReportUnusableNativeLibraryDirectory()
     {
         cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
         final Path config = cluster.file(ALPHA);
@@ -123,7 +123,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldSayWhatIsMissingAndGoOnWhenItComes()
+    void shouldReportMissingDependencyAndResumeWhenAvailable()
     {
         cluster = Cluster.withDriver(directory).withStore(STORE);
         awaitFailure(Result.NO_STORE, "Start 'belay kv serve'",
@@ -179,7 +179,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldGiveACommandItsFirstAnswerAfterAllHasRestartedTheDriverToo()
+    void shouldReturnOriginalResultAfterFullRestartIncludingDriver()
     {
         cluster = Cluster.withDriver(directory).withStore(STORE);
         cluster.startNodes();
@@ -221,7 +221,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldSettleATransactionOfTheCommandLineOnceWhoseEndWasNotKnown() throws IOException
+    void shouldResolveUnknownOutcomeOfCliTransactionExactlyOnce() throws IOException
     {
         cluster = Cluster.withDriver(directory).withStore(STORE)
             .with("belay.replica.timeout", "1m"); // Once the standby has timed out, writes are refused rather than UNKNOWN.
@@ -247,7 +247,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldLetRetentionPassAQuietStoreAndBeginALateOrNewCopyWithTheSnapshot()
+    void shouldApplyRetentionToIdleStoreAndStartLaggingOrNewReplicaFromSnapshot()
     {
         cluster = Cluster.withDriver(directory).withStore(STORE)
             .with("belay.journal.retention.bytes", "4m").with("belay.kv.limits.snapshot.interval", "1s");
@@ -407,7 +407,7 @@ class KvRecoveryTest
     }
 
     @Test
-    void shouldServeTheRightValueThoughItIsDamagedInTheFileOfARunningCopy() throws IOException
+    void shouldServeCorrectValueDespiteCorruptionInRunningReplica() throws IOException
     {
         cluster = Cluster.withDriver(directory).withStore(STORE).startAll();
         final BelayStore store = cluster.stores().connect(STORE);
@@ -422,7 +422,7 @@ class KvRecoveryTest
 
     /** Corruption may crash LMDB, so the replica runs in another process, which is restarted as a service would be. */
     @Test
-    void shouldSetADamagedFileAsideAndMakeItAnew() throws IOException
+    void shouldQuarantineAndRebuildCorruptFile() throws IOException
     {
         final List<String> stores = List.of("cut", "flipped", "free", "random", "zeroed");
         cluster = Cluster.withDriver(directory).withStores(stores.toArray(String[]::new)).startAll();

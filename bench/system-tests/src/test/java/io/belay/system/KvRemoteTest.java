@@ -38,7 +38,7 @@ class KvRemoteTest
     private Path directory;
 
     @Test
-    void shouldFollowTheOwnerToAnotherMachineIfItMay()
+    void shouldFollowOwnerToAnotherMachineIfAllowed()
     {
         try (Cluster cluster = Cluster.onMachines(directory))
         {

@@ -139,7 +139,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldRefuseWhatIsNoKeyOrTooLongAndSendNothing()
+    void shouldRejectInvalidKeyOrOversizedWriteWithoutSending()
     {
         final Class<IllegalArgumentException> wrong = IllegalArgumentException.class;
         final long before = store.put("x".repeat(500), "fits");
@@ -165,7 +165,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldSayThatThereIsNoDriverOrNoSuchStore()
+    void shouldReportMissingDriverOrStore()
     {
         final long briefNs = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -179,7 +179,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldPutGetAndDeleteAndKeepThePast()
+    void shouldPutGetAndDeleteAndKeepHistory()
     {
         final long first = store.put("one/a", "1");
         final long second = store.put("one/a", "");
@@ -250,7 +250,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldLetAKeyExpireThoughNobodyWrites()
+    void shouldExpireKeyInIdleStore()
     {
         store.put(bytes("ttl/kept"), bytes("1"), Duration.ofHours(1));
         store.put("ttl/later", "2");
@@ -271,7 +271,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldDeleteAPrefixInPiecesWhereOneCommandMayNot()
+    void shouldDeleteLargePrefixInSeveralCommands()
     {
         IntStream.range(0, 6).forEach((i) -> fill("pieces/" + i + "/", 8, 100_000));
         assertFails(Result.TOO_LARGE, "Split the command", () -> store.commit(new Batch().deletePrefix(bytes("pieces/"), null)));
@@ -286,7 +286,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldApplyABatchWholeOrNotAtAll()
+    void shouldApplyBatchAtomically()
     {
         final long version = store.put("batch/a", "1");
 
@@ -340,7 +340,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldGiveEachOfTheThreadsThatShareItItsOwnAnswers()
+    void shouldRouteResponsesToEachThreadSharingClient()
     {
         final ExecutorService threads = Executors.newCachedThreadPool();
         try
@@ -412,7 +412,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldShowAStandbysReaderWhatOthersHaveWrittenAndWhatItHasItself()
+    void shouldShowOwnAndOtherClientsWritesToReaderAtStandby()
     {
         final BelayStore standby = cluster.stores().connect(cluster.stores().context(STORE).copy(BETA));
         for (int i = 0; i < 3; i++)
@@ -426,7 +426,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldWaitForANearFutureAndRefuseAFarOneAndWhatIsCompacted()
+    void shouldWaitForNearFutureTimestampAndRejectDistantOrCompactedOne()
     {
         final long old = store.put("time", "old");
         final long now = store.put("time", "new");
@@ -449,7 +449,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldCompactByItselfBehindItsHistoryThoughNobodyWrites()
+    void shouldCompactIdleStoreAutomaticallyAfterHistoryWindow()
     {
         final BelayStore brief = cluster.stores().connect(BRIEF);
         final long first = brief.put("a", "1");
@@ -545,7 +545,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldRunAgainForAPhantomButNotForAKeyBeyondWhatWasRead()
+    void shouldRetryOnPhantomButNotOnKeyOutsideReadRange()
     {
         store.commit(new Batch().put("phantom/2", "").put("phantom/4", "").put("phantom/6", ""));
         final Range range = Range.prefix("phantom/");
@@ -564,7 +564,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldLeaveOneOnDutyWhenTwoLeaveAtOnce()
+    void shouldPreventWriteSkew()
     {
         store.commit(new Batch().put("duty/ann", "").put("duty/bob", ""));
         final Function<String, Consumer<Transaction>> leave = (who) -> (transaction) ->
@@ -580,7 +580,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldPassOnWhatABodyThrowsUnlessItHasReadOldData()
+    void shouldPropagateTransactionExceptionUnlessReadsWereStale()
     {
         final BelayStore other = cluster.stores().connect(STORE);
         final List<Transaction> attempts = new ArrayList<>();
@@ -607,7 +607,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldGiveATransactionThatOnlyReadsWhatWasWrittenBeforeIt()
+    void shouldShowEarlierWritesToReadOnlyTransaction()
     {
         final BelayStore standby = cluster.stores().connect(cluster.stores().context(STORE).copy(BETA));
         for (int i = 0; i < 3; i++)
@@ -620,7 +620,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldRefuseOnlyGrowthWhenFullAndTakePutsAgainAfterADelete()
+    void shouldRefuseOnlyGrowthWhenFullAndAcceptPutsAfterDelete()
     {
         final BelayStore small = cluster.stores().connect(SMALL);
         final byte[] value = random(500_000);
@@ -646,7 +646,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldPassOverAFrameOfSomebodyElseAndShowIt()
+    void shouldSkipAndReportNonStoreFrame()
     {
         store.put("foreign", "before");
         final Outcome order = cluster.connect(ALPHA).market(STORE).appendAndAwait(new UnsafeBuffer(bytes("buy 5")), 0, 5);
@@ -713,7 +713,7 @@ class KvStoreTest
     }
 
     @Test
-    void shouldWakeAReaderLikeTheStoresForItsMarketAloneThoughOthersRead()
+    void shouldWakeAgentReaderOnlyForItsMarketDespiteOtherReaders()
     {
         final BelayStore small = cluster.stores().connect(SMALL);
         final BelayReader.Context context = new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA);

@@ -170,7 +170,7 @@ class KvWatchTest
     }
 
     @Test
-    void shouldReportAnExpiryThoughNobodyWrites()
+    void shouldReportExpiryInIdleStore()
     {
         final Watch watch = watcher.watch(Range.key("expiring"));
         final Watch keysOnly = watcher.watch(Range.key("expiring").keysOnly());
@@ -185,7 +185,7 @@ class KvWatchTest
     }
 
     @Test
-    void shouldSayThatItIsTooLateRatherThanSkipACompactedDelete()
+    void shouldFailRatherThanSkipCompactedDelete()
     {
         final long written = store.put("late", "1");
         final long deleted = store.commit(new Batch().delete(bytes("late"))).timestamp();
@@ -200,7 +200,7 @@ class KvWatchTest
     }
 
     @Test
-    void shouldAdvanceWhileItsRangeIsQuietAndSoSurviveCompaction()
+    void shouldSurviveCompactionByAdvancingWhileRangeIsIdle()
     {
         final Watch watch = watcher.watch(Range.key("quiet"));
         store.put("busy", "1");

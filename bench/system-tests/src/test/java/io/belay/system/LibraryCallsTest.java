@@ -151,7 +151,7 @@ class LibraryCallsTest
     }
 
     @Test
-    void shouldSayThatAConnectWasInterrupted() throws Exception
+    void shouldReportInterruptedConnect() throws Exception
     {
         final String nowhere = directory.resolve("nowhere").toString();
         for (final BelayClient.Context context :
@@ -168,7 +168,7 @@ class LibraryCallsTest
     }
 
     @Test
-    void shouldReadJournalFilesWhileTheFlagIsSet()
+    void shouldReadJournalFilesOnInterruptedThread()
     {
         try (BelayReader reader = BelayReader.connect(reader()))
         {
@@ -184,7 +184,7 @@ class LibraryCallsTest
     }
 
     @Test
-    void shouldFillAReadersOwnJournalUnderInterrupts()
+    void shouldWriteDropCopyUnderInterrupts()
     {
         final Path copy = directory.resolve("copy");
         try (BelayReader reader = BelayReader.connect(reader().journal(copy)))

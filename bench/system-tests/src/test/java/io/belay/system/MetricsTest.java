@@ -118,7 +118,7 @@ class MetricsTest
     }
 
     @Test
-    void shouldRefuseWhatItCannotServeOrShow() throws IOException
+    void shouldRejectInvalidOptionsAndHttpRequests() throws IOException
     {
         assertEquals(2, CommandRun.of("metrics", "--listen", "9464").code());
         final CommandRun other =
@@ -138,7 +138,7 @@ class MetricsTest
     }
 
     @Test
-    void shouldServeAllThatRulesAndPanelsNameAndTellOfADeath() throws IOException, InterruptedException
+    void shouldServeAllMetricsUsedByRulesAndPanelsAndReportNodeDeath() throws IOException, InterruptedException
     {
         // Beta owns the markets of the store and the state machine, so that alpha acknowledges only the ten appends.
         startPair(Cluster.withDriver(directory).withStore(Cluster.STORE)

@@ -133,7 +133,7 @@ class NodeCoordinatorTest
     }
 
     @Test
-    void shouldGoOnWithoutACoordinatorThatEndsAndStartItAgain()
+    void shouldSurviveCoordinatorFailureAndRestartIt()
     {
         final Cluster cluster = opened(solo(Cluster.withDriver(directory)));
         final RunningNode alpha = cluster.start(ALPHA);
@@ -153,7 +153,7 @@ class NodeCoordinatorTest
 
     /** Aeron Archive throws I/O exceptions without declaring them. */
     @Test
-    void shouldSayThatItsCoordinatorCannotStartWhateverIsThrown() throws IOException
+    void shouldReportAnyCoordinatorStartupException() throws IOException
     {
         final Cluster cluster = opened(solo(Cluster.withoutDriver(directory)));
         final Path archive = Files.createDirectories(cluster.directoryOf(ALPHA).resolve("coordinator/archive"));
@@ -184,7 +184,7 @@ class NodeCoordinatorTest
     }
 
     @Test
-    void shouldGoOnAtEitherNodeWhenTheOtherOneIsGoneWithItsCoordinator()
+    void shouldContinueAtEitherNodeWhenPeerAndItsCoordinatorAreLost()
     {
         final Cluster cluster = opened(Cluster.withDriver(directory)).withCoordinators(3)
             .with("belay.market.standby.lost", "ARBITER").with("belay.market.degrade.after", "300ms");
@@ -219,7 +219,7 @@ class NodeCoordinatorTest
     }
 
     @Test
-    void shouldGoOnWhileTheNodeHasNoDriverAndBearAKill() throws IOException
+    void shouldKeepCoordinatorRunningWithoutNodeDriverAndSurviveKill() throws IOException
     {
         final Cluster cluster = opened(solo(Cluster.withoutDriver(directory)))
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "1h");

@@ -172,7 +172,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldGoByTheLockOfTheJournalWhenTheFiguresOfADeadNodeAreStillThere() throws Exception
+    void shouldTrustJournalLockOverCountersOfDeadNode() throws Exception
     {
         final NodeMarkFile own = (NodeMarkFile)closeables.get(0);
         show(new NodeCounters(connect(), ALPHA, "alpha", INSTANCE), NodeField.STARTED, 1);
@@ -197,7 +197,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldSayWhatHappenedWithoutTheNamesOfClasses()
+    void shouldReportErrorsWithoutClassNames()
     {
         assertEquals("disk full: 12", line("java.io.IOException: disk full: 12\n\tat x"));
         assertEquals("no driver", line("io.aeron.exceptions.DriverTimeoutException: ERROR - no driver"));
@@ -213,13 +213,13 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldRefuseWhenNoNodeHasRunThere()
+    void shouldFailWhenNoNodeHasUsedDirectory()
     {
         assertThrows(ConfigException.class, () -> NodeStatus.read(directory.resolve("other")));
     }
 
     @Test
-    void shouldShowTheInstanceOfTheMarkWhenCountersOfAKilledOneAreStillThere()
+    void shouldShowInstanceFromMarkFileDespiteCountersOfKilledInstance()
     {
         final NodeCounters stale = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE - 1);
         show(stale, NodeField.JOURNAL_SEQUENCE, 111);
@@ -361,7 +361,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldSayWhoGoesOnWhenTheOwnerIsSilent()
+    void shouldShowFailoverCandidateAndDegradedModePermission()
     {
         run();
         show("BTC-USD", MarketField.STATE, 2);
@@ -383,7 +383,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldSayWhatComesNextWhenTheOwnerIsSilent()
+    void shouldShowNextStepWhenOwnerIsUnresponsive()
     {
         run();
         show("BTC-USD", MarketField.STATE, 5);
@@ -402,7 +402,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldNotBeWellWhenNoCoordinatorAnswers()
+    void shouldBeUnhealthyWhenNoCoordinatorResponds()
     {
         run();
         final NodeCounters counters = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE);
@@ -429,7 +429,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldSayThatADeadNodesMarketsAreAsTheyWereLastSeen() throws Exception
+    void shouldLabelMarketsOfDeadNodeAsLastSeen() throws Exception
     {
         run();
         show("BTC-USD", MarketField.ROLE, 1);
@@ -442,7 +442,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldListAnErrorOnceThoughItCameFromSeveralPlaces()
+    void shouldListErrorFromSeveralSourcesOnce()
     {
         final NodeMarkFile mark = (NodeMarkFile)closeables.get(0);
         final DistinctErrorLog log = new DistinctErrorLog(mark.errors(), System::currentTimeMillis);
@@ -457,7 +457,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldCallAnOwnedMarketUnwellWhenItIsNotLive()
+    void shouldBeUnhealthyWhenOwnedMarketIsNotLive()
     {
         final NodeCounters counters = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE);
         show(counters, NodeField.CLIENTS, 0);
@@ -467,7 +467,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldCallAStandbyUnwellWhileItFollowsNobody()
+    void shouldBeUnhealthyWhenStandbyFollowsNoOwner()
     {
         final NodeCounters counters = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE);
         show(counters, NodeField.CLIENTS, 0);
@@ -481,7 +481,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldKnowTheStandbysLagOnlyWhileItIsInStep()
+    void shouldShowStandbyLagOnlyWhileInSync()
     {
         final NodeCounters counters = new NodeCounters(connect(), ALPHA, "alpha", INSTANCE);
         show(counters, NodeField.CLIENTS, 0);
@@ -500,7 +500,7 @@ class NodeStatusTest
     }
 
     @Test
-    void shouldTellForHowLongTheNodeWasNotRun()
+    void shouldReportProcessPauseDuration()
     {
         show(new NodeCounters(connect(), ALPHA, "alpha", INSTANCE), NodeField.CLIENTS, 0);
         final NodeMarkFile mark = (NodeMarkFile)closeables.stream()

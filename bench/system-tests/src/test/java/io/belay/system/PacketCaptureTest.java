@@ -101,7 +101,7 @@ class PacketCaptureTest
 
     /** Shows that the capture can find plaintext, and that the workload uses every stream. */
     @Test
-    void shouldSeeEachStreamAndItsFramesOnPlainLinks() throws IOException
+    void shouldCaptureEachStreamAndItsFramesOnPlaintextLinks() throws IOException
     {
         final Map<Integer, Boolean> isMarkedByStream = datagramsOf("frugal", "false").stream()
             .filter((datagram) -> HeaderFlyweight.HDR_TYPE_DATA == datagram.getShort(HeaderFlyweight.TYPE_FIELD_OFFSET))
@@ -118,7 +118,7 @@ class PacketCaptureTest
 
     @ParameterizedTest
     @CsvSource({"frugal,false", "frugal,true", "dev,false", "throughput,false", "low-latency,false"})
-    void shouldFindNoFrameAndNothingPlainOnSealedLinks(final String profile, final String isEmbedded) throws IOException
+    void shouldCaptureNoFramesOrPlaintextOnEncryptedLinks(final String profile, final String isEmbedded) throws IOException
     {
         final List<ByteBuffer> datagrams = datagramsOf(profile, isEmbedded, SecretFile.newSecret());
 

@@ -84,7 +84,7 @@ class PairTest
     }
 
     @Test
-    void shouldRefuseByNameWhenTheMarketIsUnknownOrTheFrameTooLong()
+    void shouldRejectUnknownMarketAndOversizedFrameWithReason()
     {
         final RunningNode alpha = cluster.start(ALPHA);
         cluster.start(BETA);
@@ -125,7 +125,7 @@ class PairTest
     }
 
     @Test
-    void shouldNotAnswerDurableWhileTheStandbyIsAway()
+    void shouldNotAcknowledgeDurableWhileStandbyIsDown()
     {
         final RunningNode alpha = cluster.start(ALPHA);
         final List<Outcome> early = new ArrayList<>();
@@ -145,7 +145,7 @@ class PairTest
     }
 
     @Test
-    void shouldShowWhenALineWasHeldAndCountBothWords() throws IOException
+    void shouldShowEarlyAckTimeAndCountEarlyAndDurableAcks() throws IOException
     {
         final RunningNode alpha = cluster.start(ALPHA);
         cluster.start(BETA);
@@ -220,7 +220,7 @@ class PairTest
     }
 
     @Test
-    void shouldRefuseByNameWhenTheConfigurationAllowsLess()
+    void shouldEnforceConfiguredFrameLengthLimit()
     {
         cluster.with("belay.frame.length.max", "64k").with("belay.wal.term.length", "1m");
         final RunningNode alpha = cluster.start(ALPHA);
@@ -341,7 +341,7 @@ class PairTest
     }
 
     @Test
-    void shouldSayLoudlyThatOneDiskIsOneDisk()
+    void shouldWarnWhenRunningAtW1()
     {
         cluster.with("belay.markets", "BTC-USD,ETH-USD").with("belay.market.BTC-USD.w", "1")
             .with("belay.market.BTC-USD.standby", "");
@@ -355,7 +355,7 @@ class PairTest
     }
 
     @Test
-    void shouldGoOnWhenTheStandbyWasStartedAgain()
+    void shouldResumeAfterStandbyRestart()
     {
         final RunningNode alpha = cluster.start(ALPHA);
         RunningNode beta = cluster.start(BETA);
@@ -376,7 +376,7 @@ class PairTest
     }
 
     @Test
-    void shouldGoOnWhenTheOwnerWasStartedAgain()
+    void shouldResumeAfterOwnerRestart()
     {
         RunningNode alpha = cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
@@ -398,7 +398,7 @@ class PairTest
     }
 
     @Test
-    void shouldFillTheStandbyThatWasAwayForAWhile()
+    void shouldCatchUpStandbyAfterOutage()
     {
         cluster.with("belay.markets", "BTC-USD,SOLO").with("belay.market.SOLO.w", "1")
             .with("belay.market.SOLO.standby", "");

@@ -109,7 +109,7 @@ class PermissionDeniedTest
     }
 
     @Test
-    void shouldNotSayThatNothingIsThereWhereItMayNotLook() throws Exception
+    void shouldNotReportInaccessibleFilesAsMissing() throws Exception
     {
         final Path behind = node("closed/alpha");
         final Path alpha = node("alpha");
@@ -134,7 +134,7 @@ class PermissionDeniedTest
     }
 
     @Test
-    void shouldNotTakeANodeOrItsDriverForDeadWhenTheDriversDirectoryIsClosed() throws Exception
+    void shouldNotReportNodeOrDriverDeadWhenDriverDirectoryIsInaccessible() throws Exception
     {
         try (Cluster cluster = Cluster.withDriver(root).with("belay.market.w", "1").with("belay.market.standby", ""))
         {
@@ -153,7 +153,7 @@ class PermissionDeniedTest
 
     /** As in the package, the node's group may only read its files. */
     @Test
-    void shouldReadFramesThoughTheNodesFilesMayOnlyBeLookedAt() throws Exception
+    void shouldReadFramesWithReadOnlyAccess() throws Exception
     {
         try (Cluster cluster = Cluster.withDriver(root).with("belay.market.w", "1").with("belay.market.standby", ""))
         {

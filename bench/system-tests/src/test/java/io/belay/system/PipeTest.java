@@ -82,7 +82,7 @@ class PipeTest
 
     /** All commands share one exit path, however they print. */
     @Test
-    void shouldSayThatTheDiskBehindStandardOutputIsFull() throws IOException, InterruptedException
+    void shouldReportFullDiskOnStandardOutput() throws IOException, InterruptedException
     {
         assertEquals(0, CommandRun.of("append", "--market", MARKET, "--aeron-dir", cluster.aeronDirectory(),
             Files.writeString(directory.resolve("line"), "order").toString()).code());
@@ -118,7 +118,7 @@ class PipeTest
     }
 
     @Test
-    void shouldStoreBytesAsTheyComeAndEndWhenNobodyReadsAnyMore() throws IOException, InterruptedException
+    void shouldStoreInputBytesAsTheyArriveAndExitOnClosedPipe() throws IOException, InterruptedException
     {
         final String node = cluster.directoryOf(Cluster.ALPHA).toString();
         final Process append = belay("append", "--market", MARKET, "--aeron-dir", cluster.aeronDirectory());

@@ -100,7 +100,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldWaitWhenTheDriverIsKilledAndGoOnWithTheNextOne() throws IOException
+    void shouldWaitAfterDriverIsKilledAndResumeWithNextDriver() throws IOException
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h"); // A killed driver is detected without this timeout.
         final String aeronDirectory = cluster.get("aeron.dir");
@@ -140,7 +140,7 @@ class ProcessTest
 
     /** As systemd does when the driver's user logs out. */
     @Test
-    void shouldGoOnWithTheNextDriverWhenTheDirectoryOfTheFirstWasDeleted()
+    void shouldResumeWithNextDriverAfterDriverDirectoryIsDeleted()
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         final String aeronDirectory = cluster.get("aeron.dir");
@@ -158,7 +158,7 @@ class ProcessTest
 
     /** The client uses Aeron's default timeout of 10 s. */
     @Test
-    void shouldTellATradingProcessAtOnceThatTheDriverWasKilled()
+    void shouldNotifyClientImmediatelyWhenDriverIsKilled()
     {
         final Cluster cluster = solo();
         final Child driver = driver(cluster);
@@ -175,7 +175,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldSaySoonAndOnceWhatItWaitsForWhenItsFirstDriverIsMissing()
+    void shouldLogPromptlyAndOnceWhenWaitingForFirstDriver()
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         final String aeronDirectory = cluster.get("aeron.dir");
@@ -187,7 +187,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldSaySoonWhatItWaitsForWhenItsFirstDriverWasKilledAMomentBefore()
+    void shouldLogWaitPromptlyWhenDriverWasKilledJustBeforeStart()
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY").kill();
@@ -195,7 +195,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldEndInPlaceOfWaitingWhenTheJournalFailsAfterTheDriverWasKilled() throws Exception
+    void shouldExitInsteadOfWaitingWhenJournalFailsAfterDriverLoss() throws Exception
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         final Child driver = belay("driver", "--dir", cluster.get("aeron.dir")).awaitLine("READY");
@@ -212,7 +212,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldEndWhenItIsToldToWhileItWaitsForItsFirstDriver()
+    void shouldStopOnSignalWhileWaitingForFirstDriver()
     {
         final Cluster cluster = solo().with("belay.driver.timeout", "1h");
         final Child node = belay("node", cluster.file(ALPHA).toString());
@@ -251,7 +251,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldStoreEachLineOnceWhenTheNodeIsKilledAndThereIsTimeToStartItAgain() throws IOException
+    void shouldStoreEachLineOnceWhenKilledNodeRestartsInTime() throws IOException
     {
         final Cluster cluster = solo();
         driver(cluster);
@@ -268,7 +268,7 @@ class ProcessTest
 
     /** The standby detects the owner's death long before the driver does. */
     @Test
-    void shouldStoreEachLineOnceWhenTheStandbyGoesOnInPlaceOfTheKilledOwner() throws IOException
+    void shouldStoreEachLineOnceAcrossFailover() throws IOException
     {
         final Cluster cluster = Cluster.withoutDriver(directory)
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.market.failover.after", "500ms");
@@ -301,7 +301,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldSayThatItWasNotRunAndGoOnWhenItIsContinuedAfterTheDriverGaveItUp()
+    void shouldReportPauseAndResumeAfterDriverTimedOutNode()
     {
         final Cluster cluster = solo();
         final Child driver = driver(cluster, "10s"); // Longer than a busy machine may pause a running node.
@@ -323,7 +323,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldGoOnWithTheSameDriverWhenThatWasNotRunWhileClientsComeAndGo() throws IOException
+    void shouldResumeWithSameDriverAfterItPausesDuringClientChurn() throws IOException
     {
         final Cluster cluster = Cluster.withoutDriver(directory)
             .with("aeron.dir", directory.resolve("aeron").toString()).with("belay.driver.timeout", "2s");
@@ -359,7 +359,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldNotWaitForTheDriverToMissItsPredecessorWhenItWasKilled()
+    void shouldRestartAfterKillWithoutWaitingForClientLivenessTimeout()
     {
         final Cluster cluster = solo();
         belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=60s",
@@ -377,7 +377,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldSayThatTheOwnerIsSilentLongBeforeTheDriverMissesIt()
+    void shouldReportUnresponsiveOwnerBeforeDriverTimesItOut()
     {
         final Cluster cluster = Cluster.withoutDriver(directory).with("aeron.dir", directory.resolve("aeron").toString());
         closeables.push(cluster);
@@ -405,7 +405,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldWaitForTheDriverToMissANamesakeThatWasKilledElsewhere()
+    void shouldWaitForDriverToTimeOutKilledNodeWithSameName()
     {
         final Cluster cluster = solo();
         // Longer than a process takes to start on a busy machine.
@@ -420,7 +420,7 @@ class ProcessTest
     }
 
     @Test
-    void shouldRefuseANamesakeThatRunsElsewhere()
+    void shouldRefuseToStartWhileNodeWithSameNameRuns()
     {
         final Cluster cluster = solo();
         driver(cluster);

@@ -89,7 +89,7 @@ class PublishedFilesTest
     }
 
     @Test
-    void shouldRefuseNamesThatLeaveTheFolderOrClashAndAnnounceNoneOfTheBatch() throws IOException
+    void shouldRejectWholeBatchWithPathTraversalOrNameCollision() throws IOException
     {
         expect(2, "is not in belay.markets", cluster.files().command(ALPHA, "list", "-Dbelay.files.market=other"));
         expect(6, "has never run in", cluster.files().command(ALPHA, "add", source));
@@ -114,7 +114,7 @@ class PublishedFilesTest
     }
 
     @Test
-    void shouldPullFromWhoeverHasThemMendDamageAndRemoveEverywhere() throws IOException
+    void shouldDownloadFromAnyPeerRepairCorruptionAndRemoveEverywhere() throws IOException
     {
         final Child origin = addAtAlpha();
         cluster.files().start(BETA);
@@ -203,7 +203,7 @@ class PublishedFilesTest
     }
 
     @Test
-    void shouldBeCaughtUpButNotCompleteWhileNobodyHasAFile()
+    void shouldBeCaughtUpButIncompleteWhileNoPeerHasFile()
     {
         addAtAlpha().kill();
 

@@ -117,7 +117,7 @@ class ReaderJournalTest
     }
 
     @Test
-    void shouldLeaveTheJournalsOfOthersAlone() throws IOException
+    void shouldRefuseDirectoryUsedByAnotherComponent() throws IOException
     {
         refuses(CommandRun.of(command(cluster.directoryOf(ALPHA))), "belongs to a node");
         refuses(CommandRun.of(command(cluster.directoryOf(ALPHA).resolve("journal"))), "belongs to a node");
@@ -145,7 +145,7 @@ class ReaderJournalTest
     }
 
     @Test
-    void shouldRefuseToGoOnInAnotherCluster()
+    void shouldRefuseToResumeInAnotherCluster()
     {
         assertEquals(0, CommandRun.of(command(copy, "--all", "--limit", "5")).code());
         try (Cluster other = Cluster.withDriver(directory.resolve("other")))
@@ -160,7 +160,7 @@ class ReaderJournalTest
 
     /** By default, readers wait for a node to return. A local or remote reader that names the drop copy reads from it. */
     @Test
-    void shouldServeWhoNamesItWhileItsNodesAreAway()
+    void shouldServeReadersOfNamedDropCopyWhileNodesAreDown()
     {
         try (Child reader = Child.belay(command(copy, "--all", "--name", "copy"));
             Child server = Child.belay(
@@ -184,7 +184,7 @@ class ReaderJournalTest
     }
 
     @Test
-    void shouldBeFollowedOverItsRestart()
+    void shouldKeepFollowersAcrossDropCopyRestart()
     {
         final BelayReader.Context context = new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory());
         final BelayReader.Context copying =
@@ -247,7 +247,7 @@ class ReaderJournalTest
 
     /** The remote protocol must also deliver control entries. */
     @Test
-    void shouldHoldTheSameFromAServer()
+    void shouldStoreSameEntriesWhenReadingFromServer()
     {
         try (Child server = Child.belay("serve", "--aeron-dir", cluster.aeronDirectory(), "--listen", "127.0.0.1:0"))
         {

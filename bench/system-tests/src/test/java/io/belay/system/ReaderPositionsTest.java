@@ -157,7 +157,7 @@ class ReaderPositionsTest
     }
 
     @Test
-    void shouldKeepFilesForAReaderThatIsGoneUntilItIsForgotten()
+    void shouldRetainFilesForStoppedReaderUntilForgotten()
     {
         start("belay.journal.retention.bytes", "4m", "belay.readers.keep.bytes", "64m");
         assertEquals(4, CommandRun.of("readers", "--aeron-dir", directory.toString()).code());
@@ -187,7 +187,7 @@ class ReaderPositionsTest
     }
 
     @Test
-    void shouldMoveAPlaceAndSayWhatThatMeans() throws IOException
+    void shouldMovePositionAndReportEffect() throws IOException
     {
         start();
         append(ETH, 2, 8);
@@ -245,7 +245,7 @@ class ReaderPositionsTest
     }
 
     @Test
-    void shouldJumpOnlyInTheMarketWhoseFramesRetentionHasDeleted()
+    void shouldResetPositionOnlyInMarketAffectedByRetention()
     {
         start("belay.journal.retention.bytes", "4m");
         append(ETH, 1, 8);
@@ -303,7 +303,7 @@ class ReaderPositionsTest
     }
 
     @Test
-    void shouldJumpOnlyInTheMarketThatHasAnotherHistory()
+    void shouldResetPositionOnlyInDivergedMarket()
     {
         start();
         expect(2, "cannot skip frames", "read --journal FILE --when-gone newest");

@@ -135,7 +135,7 @@ class ReaderRetentionTest
     }
 
     @Test
-    void shouldGiveUpAReaderBeyondTheLimitAndNameItTheNewestSnapshot() throws IOException
+    void shouldStopRetainingForReaderBeyondLimitAndPointItToNewestSnapshot() throws IOException
     {
         writeGarbage();
         append(2);
@@ -164,7 +164,7 @@ class ReaderRetentionTest
     }
 
     @Test
-    void shouldKeepWhatAReaderNeedsThatWasKilled()
+    void shouldRetainFramesForKilledReader()
     {
         append(2);
         final Path file = directory.resolve("position");
@@ -201,7 +201,7 @@ class ReaderRetentionTest
 
     /** The drop copy has all frames, so the node need not retain them. */
     @Test
-    void shouldKeepNothingForWhoReadsACopy()
+    void shouldRetainNothingForReaderOfDropCopy()
     {
         append(2);
         try (BelayReader copying = BelayReader.connect(context().journal(directory.resolve("copy")).name("copy")))

@@ -105,7 +105,7 @@ class ReaderStatusTest
     }
 
     @Test
-    void shouldRefuseTheNameOfALivingReaderAndShowNoGarbage() throws IOException
+    void shouldRefuseNameOfRunningReaderAndShowNoGarbage() throws IOException
     {
         Files.write(Path.of(cluster.aeronDirectory(), "belay-reader-broken.row"), new byte[]{1, 0, 0, 0, 127, 127, 127, 127});
         append(1);
@@ -125,7 +125,7 @@ class ReaderStatusTest
 
     /** A killed reader is remembered if it has a name, and otherwise only until the next reader starts. */
     @Test
-    void shouldShowWhoWasKilledAndWhatTheyLack()
+    void shouldShowKilledReadersAndTheirLag()
     {
         append(3);
         try (Child named = read("--name", "risk"); Child nameless = read())
@@ -148,7 +148,7 @@ class ReaderStatusTest
     }
 
     @Test
-    void shouldShowHowFarAReaderIsBehindThatStandsStill()
+    void shouldShowLagOfStalledReader()
     {
         append(3);
         try (BelayReader reader = connect("slow"))

@@ -126,7 +126,7 @@ class ReadinessTest
     }
 
     @Test
-    void shouldBeAHealthySpareWhenItReturnsAfterAnotherNodeTookItsPlace()
+    void shouldBecomeHealthySpareAfterBeingReplaced()
     {
         cluster.withGamma().with("belay.market.failover.after", "500ms");
         final RunningNode alpha = cluster.start(ALPHA);

@@ -44,7 +44,7 @@ class RedisFailoverTest
     private Cluster cluster;
 
     @Test
-    void shouldLoseAndDoubleNothingWhenTheOwnerIsKilled() throws IOException
+    void shouldNeitherLoseNorDuplicateWhenOwnerIsKilled() throws IOException
     {
         assumeTrue(Files.isExecutable(Path.of(PYTHON)) && 0 == python("-c", "import redis").awaitExit(), "needs python3-redis");
         try (Cluster opened = Cluster.onMachines(directory))

@@ -108,7 +108,7 @@ class RemoteClientTest
     }
 
     @Test
-    void shouldSayThatNoAddressIsKnown()
+    void shouldReportMissingAddress()
     {
         cluster.with("belay.node.beta.clients", "");
         startBeta();
@@ -123,7 +123,7 @@ class RemoteClientTest
 
     /** That port is for replication, not for clients. */
     @Test
-    void shouldSayThatNobodyListensThere()
+    void shouldReportAddressWithoutListener()
     {
         startBeta();
 
@@ -134,7 +134,7 @@ class RemoteClientTest
     }
 
     @Test
-    void shouldSayThatAnotherNodeIsThere()
+    void shouldReportWrongNodeAtAddress()
     {
         startBeta();
 
@@ -148,7 +148,7 @@ class RemoteClientTest
     }
 
     @Test
-    void shouldStayOnItsMachineUnlessItMayLeaveIt()
+    void shouldStayLocalUnlessRemoteAccessIsEnabled()
     {
         startBeta();
         cluster.start(ALPHA).awaitLive(BTC);
@@ -175,7 +175,7 @@ class RemoteClientTest
 
     /** Operator commands are refused from remote clients. */
     @Test
-    void shouldAppendFromAMachineWithoutANodeButNotCommand()
+    void shouldAllowRemoteAppendsButNotOperatorCommands()
     {
         startBeta();
         cluster.start(ALPHA).awaitLive(BTC);
@@ -245,7 +245,7 @@ class RemoteClientTest
 
     /** The failover needs no operator and is invisible to the client, whose appends stay in order. */
     @Test
-    void shouldGoOnAtTheOtherMachineWhenItsNodeDies()
+    void shouldFailOverToOtherMachineWhenLocalNodeDies()
     {
         final RunningNode beta = startBeta();
         final int count = 2_000;
@@ -286,7 +286,7 @@ class RemoteClientTest
     }
 
     @Test
-    void shouldConnectAnewWhenTheNodeOfItsMachineHasJustDied()
+    void shouldConnectJustAfterLocalNodeDied()
     {
         final RunningNode beta = startBeta();
         final Child alpha = Child.belay("node", cluster.file(ALPHA).toString());

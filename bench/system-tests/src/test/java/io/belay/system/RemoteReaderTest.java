@@ -149,7 +149,7 @@ class RemoteReaderTest
     }
 
     @Test
-    void shouldSayAtOnceThatItsNodeIsNotThere()
+    void shouldReportMissingNodeImmediately()
     {
         final List<String> told = new ArrayList<>();
         FrameServer.launch(new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node("alhpa"),
@@ -160,7 +160,7 @@ class RemoteReaderTest
     }
 
     @Test
-    void shouldSayWhatTheServerSays()
+    void shouldReportServerError()
     {
         final ReaderException unknown =
             assertThrows(ReaderException.class, () -> BelayReader.connect(context().markets("ETH-USD")));
@@ -173,7 +173,7 @@ class RemoteReaderTest
 
     /** Long frames need a stream with larger buffers, which is opened when the first one comes. */
     @Test
-    void shouldReadEachFrameOnceAlsoLongOnes()
+    void shouldReadEachFrameOnceIncludingLongFrames()
     {
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context()))
@@ -202,7 +202,7 @@ class RemoteReaderTest
     }
 
     @Test
-    void shouldGoOnWhenTheNodeAndWhenTheServerBeginsAnew()
+    void shouldResumeAfterNodeRestartAndServerRestart()
     {
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context()))
@@ -225,7 +225,7 @@ class RemoteReaderTest
 
     /** The server reads from the node under the remote reader's name. */
     @Test
-    void shouldBeSeenUnderItsNameAtTheNode()
+    void shouldAppearByNameInNodeStatus()
     {
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context().name("risk")))

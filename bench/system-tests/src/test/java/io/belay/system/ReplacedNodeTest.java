@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 class ReplacedNodeTest extends ArbitratedPair
 {
     @Test
-    void shouldKnowWhoseDisksHaveASnapshotWhenBothNodesAreGone() throws IOException
+    void shouldKnowSnapshotLocationsWhenBothNodesAreDown() throws IOException
     {
         assertTrue(files().out().contains("no node has reported a snapshot"), () -> files().toString());
         final Path state = Files.writeString(directory.resolve("state"), "all that is known");
@@ -47,7 +47,7 @@ class ReplacedNodeTest extends ArbitratedPair
     }
 
     @Test
-    void shouldForgetANodeOnceAnotherOneHasItsPlace() throws IOException
+    void shouldForgetNodeOnceReplaced() throws IOException
     {
         final Path state = Files.writeString(directory.resolve("state"), "all that is known");
         assertEquals(0, CommandRun.of("snapshot", state.toString(), "--aeron-dir", cluster.aeronDirectory(),
@@ -77,7 +77,7 @@ class ReplacedNodeTest extends ArbitratedPair
 
     /** The former owner does not know that two other nodes are now the market's replicas. */
     @Test
-    void shouldNotLetAnOperatorWakeANodeThatWasReplaced()
+    void shouldRequireAcceptedLossToRunReplacedNodeDegraded()
     {
         alpha.crash();
         beta.awaitOwner(BTC, 1);

@@ -144,7 +144,7 @@ class RetiredFramesTest
     }
 
     @Test
-    void shouldSayWhatIsMissingAndGoOnOnceThereIsASnapshot()
+    void shouldReportMissingFramesAndResumeOnceSnapshotExists()
     {
         final long last = append(16);
         awaitRetired(alpha);
@@ -164,7 +164,7 @@ class RetiredFramesTest
     }
 
     @Test
-    void shouldFillAnEmptiedStandbyFromASnapshotAlsoWhenItIsStoppedInTheMiddle()
+    void shouldResyncWipedStandbyFromSnapshotDespiteRestartMidway()
     {
         final long txid = append(12);
         store(txid, 48_000_000);
@@ -187,7 +187,7 @@ class RetiredFramesTest
     }
 
     @Test
-    void shouldFillAnEmptiedOwnerFromTheStandbysSnapshot()
+    void shouldResyncWipedOwnerFromSnapshotOfStandby()
     {
         final long txid = append(12);
         store(txid, 100_000);

@@ -51,7 +51,7 @@ class SharedFilesTest
     }
 
     @Test
-    void shouldShareFilesWhateverTheUmaskAndKeepAllForAReaderThatCannotBeRead() throws IOException
+    void shouldShareFilesUnderAnyUmaskAndRetainEverythingForUnreadableReaderStatus() throws IOException
     {
         final boolean isRoot = 0 == (int)Files.getAttribute(directory, "unix:uid");
         assumeTrue(!isRoot || Files.isExecutable(Path.of("/usr/bin/setpriv")), "root can read every file without setpriv");

@@ -83,7 +83,7 @@ class SiteRecoveryTest
     }
 
     @Test
-    void shouldServeAMarketThatLacksItsBeginningOnTwoDisksAndBackItUpAgain() throws IOException
+    void shouldServeMarketWithoutItsBeginningAtW2AndBackItUpAgain() throws IOException
     {
         cluster.with("belay.journal.retention.bytes", "4m");
         cold.segment(lost, 33, 60);

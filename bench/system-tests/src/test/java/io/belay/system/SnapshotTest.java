@@ -90,7 +90,7 @@ class SnapshotTest
     }
 
     @Test
-    void shouldSayWhyASnapshotIsNotTaken()
+    void shouldReportWhySnapshotIsRefused()
     {
         final long last = append(3);
 
@@ -104,7 +104,7 @@ class SnapshotTest
     }
 
     @Test
-    void shouldGiveBackWhatWasStoredAndTellTheMarket() throws IOException
+    void shouldRestoreStoredSnapshotAndRecordItInMarket() throws IOException
     {
         final long txid = append(5);
         final byte[] bytes = state(1, 3_000_000);
@@ -174,7 +174,7 @@ class SnapshotTest
     }
 
     @Test
-    void shouldComeBackToAnEmptiedOwnerFromTheStandbyThatItHasNow() throws IOException
+    void shouldRestoreSnapshotToWipedOwnerFromCurrentStandby() throws IOException
     {
         append(1);
         final RunningNode gamma = cluster.start(GAMMA);

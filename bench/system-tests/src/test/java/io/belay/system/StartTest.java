@@ -112,7 +112,7 @@ class StartTest
     }
 
     @Test
-    void shouldRefuseTheConfigurationWhenAeronCannotReadWhatAFileSaysOfItsClient()
+    void shouldRejectInvalidAeronClientSetting()
     {
         cluster.with("aeron.client.resource.linger.duration", "long");
         final String refusal = assertThrows(ConfigException.class, () -> cluster.start(ALPHA)).getMessage();
@@ -120,7 +120,7 @@ class StartTest
     }
 
     @Test
-    void shouldGiveItsOwnAeronClientWhatAFileSaysOfIt()
+    void shouldApplyAeronClientSettingsFromFile()
     {
         cluster.with("aeron.client.name", "node-of-a-file").start(ALPHA);
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.aeronDirectory())))
@@ -169,7 +169,7 @@ class StartTest
     }
 
     @Test
-    void shouldWaitForTheOwnAddressWithWords() throws InterruptedException
+    void shouldLogAndWaitUntilLocalAddressIsAssigned() throws InterruptedException
     {
         cluster.with("belay.node.alpha.endpoint", "192.0.2.1:9001");
         final Thread start = new Thread(() -> assertThrows(RuntimeException.class, () -> cluster.start(ALPHA)));
@@ -182,7 +182,7 @@ class StartTest
     }
 
     @Test
-    void shouldKeepTheNamesOfItsMarketsForWhoReadsItsJournal()
+    void shouldSaveMarketNamesForJournalTools()
     {
         cluster.with("belay.market.w", "1").with("belay.market.standby", "");
         final RunningNode first = cluster.start(ALPHA);
@@ -197,7 +197,7 @@ class StartTest
     }
 
     @Test
-    void shouldSayWhenTheJournalKnowsBetter()
+    void shouldWarnWhenJournalOverridesConfiguration()
     {
         cluster.with("belay.markets", "BTC-USD").with("belay.market.w", "1").with("belay.market.standby", "");
         final RunningNode first = cluster.start(ALPHA);

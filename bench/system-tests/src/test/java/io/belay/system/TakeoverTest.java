@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 class TakeoverTest extends ArbitratedPair
 {
     @Test
-    void shouldGoOnAtNeitherNodeWhileNobodyDecides()
+    void shouldContinueAtNeitherNodeWithoutCoordinatorQuorum()
     {
         coordinator.close();
         beta.crash();
@@ -40,7 +40,7 @@ class TakeoverTest extends ArbitratedPair
     }
 
     @Test
-    void shouldGoOnAtWhicheverNodeIsLeftAndAtBothWhenTheOtherOneIsBack()
+    void shouldContinueAtEitherSurvivingNodeAndReturnToW2WhenPeerRejoins()
     {
         alpha.crash();
         beta.awaitOwner(BTC, 1);

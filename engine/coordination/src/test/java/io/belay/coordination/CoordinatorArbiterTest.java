@@ -101,7 +101,7 @@ class CoordinatorArbiterTest
 
     /** A node's first message about a market may be a request for the permit. */
     @Test
-    void shouldAcceptPermissionReturnAfterCoordinatorsRestartWithEmptyState()
+    void shouldRegisterMarketWhoseFirstRequestIsForPermission()
     {
         final ExpandableArrayBuffer empty = new ExpandableArrayBuffer();
         state.restore(empty, 0, new CoordinationState(3).snapshot(empty));

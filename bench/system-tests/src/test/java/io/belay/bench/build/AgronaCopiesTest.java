@@ -28,7 +28,7 @@ class AgronaCopiesTest
     private Path folder;
 
     @Test
-    void shouldTellTwoJarsApartWhenOneByteDiffers() throws IOException
+    void shouldDetectOneByteDifferenceBetweenJars() throws IOException
     {
         final Path first = jar("first.jar", new byte[]{1, 2, 3});
         final Path second = jar("second.jar", new byte[]{1, 2, 4});

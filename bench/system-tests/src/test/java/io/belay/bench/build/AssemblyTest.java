@@ -27,7 +27,7 @@ class AssemblyTest
         "org/openjdk/jmh/", "org/apache/http/", "org/apache/hc/", "org/opensearch/", "org/apache/lucene/");
 
     @Test
-    void shouldHoldOneCopyOfEveryClass() throws IOException
+    void shouldContainOneCopyOfEveryClass() throws IOException
     {
         final TreeMap<String, Path> jarByClass = new TreeMap<>();
         final List<String> doubled = new ArrayList<>();
@@ -51,7 +51,7 @@ class AssemblyTest
     }
 
     @Test
-    void shouldHoldNothingThatIsBanned() throws IOException
+    void shouldContainNoBannedDependency() throws IOException
     {
         final SortedSet<String> found = new TreeSet<>();
         for (final Path jar : jars())
@@ -69,7 +69,7 @@ class AssemblyTest
     }
 
     @Test
-    void shouldNameExactlyTheJarsThatAreThere() throws IOException
+    void shouldListExactlyTheBundledJarsInManifest() throws IOException
     {
         final SortedSet<String> present = new TreeSet<>(List.of("lib/bench/belay-bench.jar"));
         for (final Path jar : jars())
@@ -84,7 +84,7 @@ class AssemblyTest
     }
 
     @Test
-    void shouldOpenWhatTheLibrariesNeedSoThatNobodyHasToKnowAFlag() throws IOException
+    void shouldDeclareRequiredAddOpensInManifest() throws IOException
     {
         final Attributes manifest = manifest();
 

@@ -124,7 +124,7 @@ class KubernetesTest
     }
 
     @Test
-    void shouldRunCommandsOfThisVersionOnVolumesThatAreThere() throws IOException
+    void shouldUseExistingCommandsAndVolumes() throws IOException
     {
         for (final String role : ROLES)
         {

@@ -177,7 +177,7 @@ class PackageTest
     }
 
     @Test
-    void shouldSayWhereCommandsAreThatAreNotInstalled() throws IOException, InterruptedException
+    void shouldExplainWhereToFindCommandsThatAreNotInstalled() throws IOException, InterruptedException
     {
         for (final String command : List.of("crash", "bench compare", "package", "image"))
         {

@@ -36,7 +36,7 @@ class PagesTest
         Set.of("DynamicUser", "MemoryDenyWriteExecute", "PrivateDevices", "PrivateUsers", "RemoveIPC");
 
     @Test
-    void shouldLeadSomewhereWithEachLink() throws IOException
+    void shouldHaveNoBrokenLinks() throws IOException
     {
         final List<Path> pages = pages(Repository.root());
 
@@ -73,7 +73,7 @@ class PagesTest
     }
 
     @Test
-    void shouldNameTypesAndTestsThatAreThere() throws IOException
+    void shouldMentionOnlyExistingTypesAndTests() throws IOException
     {
         final Path root = Repository.root();
         final Map<String, Path> sources = new HashMap<>();

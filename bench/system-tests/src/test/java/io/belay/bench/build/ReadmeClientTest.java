@@ -64,7 +64,7 @@ class ReadmeClientTest
     }
 
     @Test
-    void shouldReachForADriverWhenTheProgramIsRunAsTold() throws IOException, InterruptedException
+    void shouldAttemptDriverConnectionWhenRunAsDocumented() throws IOException, InterruptedException
     {
         final Process process = process(folder, printedClassPath("client"), folder.resolve("no-driver"))
             .redirectErrorStream(true).start();

@@ -44,7 +44,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldNameTheExactCommandWhenItMayNotInstall() throws IOException, InterruptedException
+    void shouldPrintInstallCommandWhenNotPermittedToInstall() throws IOException, InterruptedException
     {
         system.program("id", "echo 1000").program("apt-get", "");
 
@@ -57,7 +57,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldSayWhatIsMissingWhenThereIsNoApt() throws IOException, InterruptedException
+    void shouldReportMissingToolsWithoutApt() throws IOException, InterruptedException
     {
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
@@ -96,7 +96,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldTakeANewerJdkWhenTheSystemHasNo17() throws IOException, InterruptedException
+    void shouldInstallNewerJdkWhen17IsUnavailable() throws IOException, InterruptedException
     {
         system.program("id", "echo 0").program("apt-get", "").program("apt-cache", "[ \"$2\" = openjdk-21-jdk-headless ]");
 
@@ -119,7 +119,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldSayHowFarTheBuildIsAndNothingElseOfIt() throws IOException, InterruptedException
+    void shouldPrintOnlyBuildProgress() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn",
             "echo '[INFO] Building Belay :: engine :: client 0.3.0          [4/9]'\n" +
@@ -135,7 +135,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldShowWarningsWhenTheBuildFailsSinceTheCompilerTakesThemForErrors() throws IOException, InterruptedException
+    void shouldShowCompilerWarningsWhenBuildFails() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
             .program("mvn", "echo '[WARNING] A.java: [rawtypes]'; echo '[ERROR] warnings found'; exit 1");
@@ -147,7 +147,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldInstallWhatProgramsNeedWithoutTestsAndSayHowToNameIt() throws IOException, InterruptedException
+    void shouldInstallLibrariesWithoutTestsAndPrintCoordinates() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
 
@@ -163,7 +163,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldHelpWithWhatOnlyTheSourcesHaveAndDoNothing() throws IOException, InterruptedException
+    void shouldPrintHelpOfSourceOnlyCommandsWithoutBuilding() throws IOException, InterruptedException
     {
         for (final String command : List.of("client", "package", "image"))
         {
@@ -189,7 +189,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldRefuseWrongWordsForAnImageBeforeItBuilds() throws IOException, InterruptedException
+    void shouldRejectInvalidImageArgumentsBeforeBuilding() throws IOException, InterruptedException
     {
         for (final List<String> words : List.of(
             List.of("here", "--base"), List.of("--base", "none.tar"), List.of("here", "--push"), List.of("here", "there")))
@@ -204,7 +204,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldPassOverAJavaThatIsTooOld() throws IOException, InterruptedException
+    void shouldSkipJavaThatIsTooOld() throws IOException, InterruptedException
     {
         final Path recent = system.javaHome("recent", "17.0.15");
         system.with("JAVA_HOME", system.javaHome("old", "11.0.20").toString())
@@ -216,7 +216,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldFindARecentJavaBesideAnOlderDefault() throws IOException, InterruptedException
+    void shouldFindRecentJavaDespiteOlderDefault() throws IOException, InterruptedException
     {
         system.javaHome("jvm/java-11", "11.0.20");
         system.javaHome("jvm/java-17", "17.0.15");
@@ -228,7 +228,7 @@ class ScriptsTest
 
     /** It is enough to run, as with the package. */
     @Test
-    void shouldTakeTheJavaOfAVersionManager() throws IOException, InterruptedException
+    void shouldUseJavaOfVersionManager() throws IOException, InterruptedException
     {
         system.program("manager", "echo '    java.specification.version = 21' >&2");
         final Path shims = Files.createDirectory(root.resolve("shims"));
@@ -241,7 +241,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldBuildOnceAndAgainWhenASourceChangesOrGoes() throws IOException, InterruptedException
+    void shouldRebuildOnlyWhenSourceChangesOrIsDeleted() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
@@ -310,7 +310,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldHandOverArgumentsAndFlagsUntouchedThroughASymlink() throws IOException, InterruptedException
+    void shouldPassArgumentsAndFlagsUnchangedThroughSymlink() throws IOException, InterruptedException
     {
         final Path link = Files.createSymbolicLink(root.resolve("link"), Path.of(belay));
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
@@ -335,7 +335,7 @@ class ScriptsTest
 
     /** Installed commands start by the same function. */
     @Test
-    void shouldStartACoordinatorAloneWithTheFirstCompilerOnly() throws IOException, InterruptedException
+    void shouldStartStandaloneCoordinatorWithC1Only() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
@@ -432,7 +432,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldNotBuildAgainWhatWasTested() throws IOException, InterruptedException
+    void shouldNotRebuildAfterTests() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
@@ -447,7 +447,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldSayWhyWhenTheSystemsToCompareWithCannotBeBuilt() throws IOException, InterruptedException
+    void shouldReportFailureToBuildPeers() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
             .program("mvn", "echo no such artifact; exit 1");
@@ -460,7 +460,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldBuildTheSystemsToCompareWithForAComparisonOnly() throws IOException, InterruptedException
+    void shouldBuildPeersOnlyForComparison() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
@@ -481,7 +481,7 @@ class ScriptsTest
     }
 
     @Test
-    void shouldBuildTheSystemsToCompareWithAgainWhenTheyOrTheProductChange() throws IOException, InterruptedException
+    void shouldRebuildPeersWhenTheyOrProductChange() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
         system.run(belay, "bench", "changes");

@@ -36,7 +36,7 @@ class ChangesCommandTest
     private final StringWriter out = new StringWriter();
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception
+    void shouldRejectNonEmptyDirectory() throws Exception
     {
         Files.writeString(directory.resolve("note"), "mine");
         final StringWriter err = new StringWriter();
@@ -47,7 +47,7 @@ class ChangesCommandTest
     }
 
     @Test
-    void shouldRefuseANumberOfFailoversThatCannotBe()
+    void shouldRejectInvalidFailoverCount()
     {
         final StringWriter err = new StringWriter();
 
@@ -75,7 +75,7 @@ class ChangesCommandTest
     @Test
     @WholeBenchmark
     @ExtendWith(MachineLock.Exclusive.class) // Beside heavy tests, a node is starved for longer than the failover timeout.
-    void shouldFailOverWithoutAnybodysHelpAndLoseNothing() throws Exception
+    void shouldFailOverAutomaticallyWithoutLoss() throws Exception
     {
         final BenchFile found;
         System.setProperty(PeerCommand.JAR_PROPERTY, directory.resolve("not-built.jar").toString());

@@ -40,7 +40,7 @@ class RecoveryCommandTest
     }
 
     @Test
-    void shouldRefuseARateThatCannotBeBeforeItStartsAnything()
+    void shouldRejectInvalidRateBeforeStarting()
     {
         for (final String command : List.of("recovery", "changes"))
         {
@@ -52,7 +52,7 @@ class RecoveryCommandTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception
+    void shouldRejectNonEmptyDirectory() throws Exception
     {
         Files.writeString(directory.resolve("note"), "mine");
 

@@ -73,14 +73,14 @@ class BenchCommandTest
         "bench standby --owner 127.0.0.1",
         "bench nonsense"
     })
-    void shouldRefuseWhatCannotBeMeasured(final String line)
+    void shouldRejectInvalidLoadOptions(final String line)
     {
         assertEquals(2, run(line.split(" ", -1)), err.toString());
         assertTrue(err.toString().length() > 10, err.toString());
     }
 
     @Test
-    void shouldSayInWordsWhatIsWrongWithAnOption()
+    void shouldExplainInvalidOption()
     {
         assertEquals(2, run("bench", "latency", "--rate", "1000/s"));
         assertTrue(err.toString().contains("'--rate': '1000/s' is not a number"), err.toString());
@@ -89,7 +89,7 @@ class BenchCommandTest
     }
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception
+    void shouldRejectNonEmptyDirectory() throws Exception
     {
         Files.createDirectories(directory.resolve("round-1"));
         Files.writeString(directory.resolve("round-1").resolve("precious"), "result of a week");
@@ -100,7 +100,7 @@ class BenchCommandTest
     }
 
     @Test
-    void shouldSayWhyWhenANodeDoesNotComeUp()
+    void shouldReportNodeStartupFailure()
     {
         final int code = run("bench", "throughput", "--dir", directory.resolve("d").toString(),
             "--node-option", "belay.journal.cycle.lenght=64m");

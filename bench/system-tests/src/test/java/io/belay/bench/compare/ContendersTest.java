@@ -54,7 +54,7 @@ class ContendersTest
     @ParameterizedTest
     @ValueSource(strings = {FloorMain.DISK, FloorMain.NIO_PAIR, FloorMain.UDP, FloorMain.IPC, FloorMain.ECHO})
     @WholeBenchmark
-    void shouldAnswerEachLoadOfEachRound(final String name) throws Exception
+    void shouldReturnResultForEachLoadOfEachRound(final String name) throws Exception
     {
         final List<Measurement> found = measure(name, List.of(LoadPlan.closed(1, 256, 100_000_000, WINDOW_NS)), 2);
 

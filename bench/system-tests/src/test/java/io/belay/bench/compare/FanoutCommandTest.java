@@ -43,14 +43,14 @@ class FanoutCommandTest
 
     @ParameterizedTest
     @ValueSource(strings = {"--rounds 0", "--warmup 0s", "--duration 0ms", "--duration 5", "--profile nope"})
-    void shouldRefuseWhatGivesNoFigure(final String option)
+    void shouldRejectInvalidOptions(final String option)
     {
         assertEquals(2, run(("bench fanout " + option).split(" ", -1)), err::toString);
         assertTrue(err.toString().contains(option.split(" ", -1)[0]), err::toString);
     }
 
     @Test
-    void shouldRefuseADirectoryThatHoldsSomething() throws Exception
+    void shouldRejectNonEmptyDirectory() throws Exception
     {
         Files.writeString(directory.resolve("note"), "mine");
 

@@ -34,7 +34,7 @@ class LinksCommandTest
     /** A short run on a shared machine cannot show whether the goals are met. */
     @Test
     @WholeBenchmark
-    void shouldMeasureEveryGoalWithLinksThatAreSealed() throws Exception
+    void shouldMeasureEveryGoalWithEncryptedLinks() throws Exception
     {
         final StringWriter said = new StringWriter();
         final Path json = directory.resolve("links.json");

@@ -37,7 +37,7 @@ class DemoTest
     private final StringWriter err = new StringWriter();
 
     @Test
-    void shouldEndWithUsageWhenOptionsAreWrong()
+    void shouldExitWithUsageErrorOnInvalidOptions()
     {
         assertEquals(2, demo("--count", "0"));
         assertEquals(2, demo("--count", "many"));
@@ -98,7 +98,7 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    void shouldServeOnlyTheReaderWithTheSecretWhenLinksAreSealed() throws IOException
+    void shouldServeOnlyReaderWithSecretOnEncryptedLinks() throws IOException
     {
         final int exitCode = demo("--sealed", "--count", "2000", "--rate", "2000", "--out", directory.resolve("out").toString());
 
@@ -119,14 +119,14 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    void shouldLoseAndDoubleNothingWhenTheOwnerIsKilled() throws IOException
+    void shouldNeitherLoseNorDuplicateWhenOwnerIsKilled() throws IOException
     {
         assertSurvived("kill-owner");
     }
 
     @Test
     @Tag("slow")
-    void shouldLoseAndDoubleNothingWhenTheStandbyIsKilled() throws IOException
+    void shouldNeitherLoseNorDuplicateWhenStandbyIsKilled() throws IOException
     {
         assertSurvived("kill-standby");
     }
@@ -164,7 +164,7 @@ class DemoTest
     }
 
     @Test
-    void shouldLeaveAColdTierAloneThatIsNoEmptyFolder() throws IOException
+    void shouldNotTouchColdTierUnlessItIsEmptyDirectory() throws IOException
     {
         final Path cold = Files.createDirectory(directory.resolve("cold"));
         final Path mine = Files.writeString(cold.resolve("mine"), "kept");
@@ -182,7 +182,7 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    void shouldBringTheMarketsBackFromTheColdTierWhenBothDisksAreLost() throws IOException
+    void shouldRestoreMarketsFromColdTierWhenBothDisksAreLost() throws IOException
     {
         final Path cold = directory.resolve("cold tier");
         final Path results = directory.resolve("out");
@@ -223,7 +223,7 @@ class DemoTest
     @Test
     @Tag("slow")
     @ExtendWith(MachineLock.Exclusive.class)
-    void shouldLoseAndDoubleNoCountWhenTheOwnerAndAStoreProcessAreKilled() throws IOException
+    void shouldKeepExactCountsWhenOwnerAndStoreProcessAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");
 

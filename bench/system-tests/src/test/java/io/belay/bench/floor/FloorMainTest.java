@@ -37,7 +37,7 @@ class FloorMainTest
     }
 
     @Test
-    void shouldSayWhyItCannotMeasure() throws Exception
+    void shouldReportMeasurementFailure() throws Exception
     {
         start(FloorMain.NIO_PAIR, 7);
 
@@ -47,7 +47,7 @@ class FloorMainTest
     }
 
     @Test
-    void shouldEndWithAllItsProcessesAndFilesWhenItsParentDoes() throws Exception
+    void shouldStopChildrenAndDeleteFilesWhenParentExits() throws Exception
     {
         final ChildSpec spec = start(FloorMain.NIO_PAIR, 256);
         assertTrue(process.inputReader().lines().anyMatch((line) -> line.startsWith("READY")));

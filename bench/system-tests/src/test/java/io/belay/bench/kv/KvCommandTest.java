@@ -95,7 +95,7 @@ class KvCommandTest
     /** The client of etcd is built after this module, and has its test there. */
     @Test
     @WholeBenchmark
-    void shouldMeasureTheSidesOfTheStoreInTheOtherParts() throws IOException
+    void shouldMeasureStoreAndBaselineInRateTxnAndIdleParts() throws IOException
     {
         final BenchFile found = measure("rate,txn,idle");
 

@@ -23,7 +23,7 @@ class ChildCommandTest
     private Path directory;
 
     @Test
-    void shouldEndAndDeleteWhatIsSharedWhenTheParentIsGone() throws Exception
+    void shouldExitAndDeleteSharedFilesWhenParentExits() throws Exception
     {
         final Path shared = Files.createDirectory(directory.resolve("shared"));
         Files.writeString(shared.resolve("acked"), "left behind");

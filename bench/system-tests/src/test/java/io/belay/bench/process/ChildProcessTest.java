@@ -32,7 +32,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldNotBeReadyAndKeepItsLastWordsWhenItEndsEarly() throws Exception
+    void shouldNotBeReadyAndKeepOutputAfterEarlyExit() throws Exception
     {
         try (ChildProcess child = start("/bin/sh", "-c", "echo one; echo two >&2; exit 6"))
         {
@@ -44,7 +44,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldBeReadyAndEndWhenItIsClosed() throws Exception
+    void shouldBecomeReadyAndExitOnClose() throws Exception
     {
         final ChildProcess child = start("/bin/sh", "-c", "echo READY x; read line");
         assertTrue(child.awaitReady(TIMEOUT_MS));
@@ -58,7 +58,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldBeKilledWhenItDoesNotListenToASignal() throws Exception
+    void shouldKillProcessThatIgnoresSignal() throws Exception
     {
         final ChildProcess child =
             start("/bin/sh", "-c", "trap '' TERM; echo READY x; while read line; do :; done; read line < /dev/zero");
@@ -70,13 +70,13 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldSayWhoCannotBeTalkedWith()
+    void shouldNameProcessWhenCommunicationFails()
     {
         assertSays("cannot start ghost", () -> LineProtocol.start("ghost", List.of("/no/such/program")).close());
     }
 
     @Test
-    void shouldGiveTheLastWordsOfOneThatEndsTooEarly()
+    void shouldReportLastOutputOnEarlyExit()
     {
         try (ChildProcess child = shell("echo one; echo two >&2"))
         {
@@ -86,7 +86,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldGiveTheReasonOfOneThatSaysWhyItFailed()
+    void shouldReportFailureReasonPrintedByChild()
     {
         try (ChildProcess child = shell("echo FAILED the disk is full; read line"))
         {
@@ -95,7 +95,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldNotWaitLongerThanItWasTold()
+    void shouldRespectTimeout()
     {
         try (ChildProcess child = shell("echo busy; read line"))
         {
@@ -106,7 +106,7 @@ class ChildProcessTest
     }
 
     @Test
-    void shouldHearAndBeHeard()
+    void shouldExchangeLinesWithChild()
     {
         try (ChildProcess child = shell("echo READY 7; read line; echo \"DONE $line\"; read line"))
         {

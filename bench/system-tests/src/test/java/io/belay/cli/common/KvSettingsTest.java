@@ -61,7 +61,7 @@ class KvSettingsTest
         "node.alpha.kv=20130                                            | is not host:port",
         "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | already used by another setting",
         "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | already used by another setting"})
-    void shouldBeRefusedByTheNodeAndByTheProcess(final String lines, final String words)
+    void shouldRejectInvalidSettingsInBothNodeAndStore(final String lines, final String words)
     {
         assertRefused(ConfigException.class, words, () -> new KvSettings(settings(lines)));
         assertRefused(ConfigException.class, words, () -> NodeConfig.from(settings(lines)));
@@ -78,7 +78,7 @@ class KvSettingsTest
     }
 
     @Test
-    void shouldRefuseToServeNothing()
+    void shouldRejectConfigurationWithoutStores()
     {
         assertRefused(ConfigException.class, "no store is configured", () -> new KvSettings(settings("kv.dir=kv")).process());
     }

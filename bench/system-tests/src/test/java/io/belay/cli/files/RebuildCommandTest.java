@@ -198,7 +198,7 @@ class RebuildCommandTest
     }
 
     @Test
-    void shouldPredictWhereATimeEnds() throws IOException
+    void shouldPredictEndOfPointInTimeRecovery() throws IOException
     {
         cold.segment(btc, 1, 32);
         cold.segment(btc, 33, 60);
@@ -224,7 +224,7 @@ class RebuildCommandTest
     }
 
     @Test
-    void shouldReplaceCorruptObjectsWithTheirTwinsAndOverlaps() throws IOException
+    void shouldReplaceCorruptObjectsWithDuplicatesAndOverlappingObjects() throws IOException
     {
         Files.write(cold.partialSegment(btc, 1, 16), new byte[0]); // Of two objects with the same range, the partial segment is
                                                                    // read first.
@@ -269,7 +269,7 @@ class RebuildCommandTest
     }
 
     @Test
-    void shouldStartAtTheNewestIntactSnapshotBeforeTheGoal() throws IOException
+    void shouldStartAtNewestIntactSnapshotBeforeTarget() throws IOException
     {
         cold.segment(btc, 1, 60);
         cold.snapshot(btc, 20);
@@ -284,7 +284,7 @@ class RebuildCommandTest
     }
 
     @Test
-    void shouldResumeWithoutReadingAgainWhatItHas() throws IOException
+    void shouldResumeWithoutRereadingRestoredEntries() throws IOException
     {
         interrupt();
         ColdDirectory.corrupt(cold.segment(btc, 1, 16));

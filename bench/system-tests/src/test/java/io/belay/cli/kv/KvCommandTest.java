@@ -118,7 +118,7 @@ class KvCommandTest
     }
 
     @Test
-    void shouldSayThatNobodyIsThere() throws IOException
+    void shouldReportUnreachableStore() throws IOException
     {
         final Path nowhere = directory.resolve("nowhere");
         final Path empty = Files.writeString(directory.resolve("empty.properties"), "");
@@ -132,7 +132,7 @@ class KvCommandTest
     }
 
     @Test
-    void shouldReadNowAndAtEachKindOfTimeUntilThatIsCompacted()
+    void shouldReadLatestAndAtEachTimeFormatUntilCompacted()
     {
         final String first = put("time", "1");
         final String second = put("time", "2");
@@ -203,7 +203,7 @@ class KvCommandTest
     }
 
     @Test
-    void shouldRunATransactionWholeOrNotAtAll()
+    void shouldRunTransactionAtomically()
     {
         expect(2, "either as arguments or with --file", kv("txn"));
         expect(2, "statement 2: invalid statement", kv("txn", "put t/a 1", "put t/b two words"));
@@ -226,7 +226,7 @@ class KvCommandTest
     }
 
     @Test
-    void shouldReadStatementsAsPeopleSaveThem() throws IOException
+    void shouldReadStatementFilesAsEditorsSaveThem() throws IOException
     {
         final String text = "# limits\nput file/a \"Z\u00fcrich desk\"\n\n\tadd\tfile/b  1 \n";
         final Path file = directory.resolve("statements");
@@ -244,7 +244,7 @@ class KvCommandTest
     }
 
     @Test
-    void shouldShowEachCopyAndOneThatIsSilent()
+    void shouldShowEachReplicaIncludingUnresponsiveOne()
     {
         Await.until("both are well", () -> kv("status").out().matches("(?s).*alpha +owner.*beta +follows.*market limits.*"));
         await(0, "{\"copy\":\"beta\",\"state\":\"follows\",\"market\":\"limits\"", "status", "--json");

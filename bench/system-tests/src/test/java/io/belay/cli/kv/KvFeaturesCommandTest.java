@@ -337,7 +337,7 @@ class KvFeaturesCommandTest
     }
 
     @Test
-    void shouldSayWhenAPinHoldsCompactionBackAndWhenAWatchIsTooLate()
+    void shouldReportPinBlockingCompactionAndCompactedWatch()
     {
         final String first = write("put", "late", 1);
         try (Pin pin = store.current().pin(Duration.ofMinutes(5)))

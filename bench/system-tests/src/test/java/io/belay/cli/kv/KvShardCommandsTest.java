@@ -282,7 +282,7 @@ class KvShardCommandsTest
 
     @Test
     @Order(11)
-    void shouldShowTheFiguresOfAFailedReplicaAsUnknown()
+    void shouldShowMetricsOfFailedReplicaAsUnknown()
     {
         await(1, "status --store broken", "^alpha +waits( +-){7}$", "^alpha has failed");
         await(1, "status --store broken --json", "^\\{\"copy\":\"alpha\"(?!.*\"keys\").*has failed");

@@ -75,7 +75,7 @@ class ReadCommandTest
     }
 
     @Test
-    void shouldSayWhatIsWrongAndWhatThereIs() throws IOException
+    void shouldReportInvalidInputAndAvailableChoices() throws IOException
     {
         final CommandRun noMarket = read("--market", "ETH-USD");
         assertEquals(6, noMarket.code(), noMarket::toString);
@@ -112,7 +112,7 @@ class ReadCommandTest
 
     /** The first run is stopped before it sees a frame. The second must read everything that was appended in between. */
     @Test
-    void shouldMissNothingThatComesBetweenTwoRuns() throws Exception
+    void shouldMissNoFramesBetweenRuns() throws Exception
     {
         final Path file = directory.resolve("position");
         final Thread run = new Thread(() -> read("--resume", file.toString()));
@@ -127,7 +127,7 @@ class ReadCommandTest
     }
 
     @Test
-    void shouldGoOnBehindTheLastFramePrintedAndKeepTextText() throws IOException
+    void shouldResumeAfterLastPrintedFrameAndPreserveTextPayloads() throws IOException
     {
         final String file = directory.resolve("position").toString();
         final CommandRun first = read("--all", "--limit", "2", "--resume", file, "--format", "json");
@@ -146,7 +146,7 @@ class ReadCommandTest
 
     /** Frames that were passed to a failed command are delivered again. */
     @Test
-    void shouldHandFramesToACommandAndEndWithItsCode() throws IOException
+    void shouldPipeFramesToCommandAndReturnItsExitStatus() throws IOException
     {
         final String file = directory.resolve("position").toString();
         final CommandRun failed = read("--all", "--limit", "1", "--resume", file, "--exec", "read -r line; exit 3");
@@ -163,7 +163,7 @@ class ReadCommandTest
     }
 
     @Test
-    void shouldEndWhenItsCommandDoes()
+    void shouldExitWhenChildCommandExits()
     {
         assertEquals(0, read("--all", "--exec", "head -n 1 > /dev/null").code());
         assertEquals(127, read("--exec", "no-such-command 2> /dev/null").code());
@@ -192,7 +192,7 @@ class ReadCommandTest
 
     /** The command does not read its input, and would keep running. */
     @Test
-    void shouldTakeItsCommandAlongWhenItIsTerminated()
+    void shouldTerminateChildCommandWhenTerminated()
     {
         try (Child child = readInto("sleep 1000 & echo pid $!; wait"))
         {

@@ -109,7 +109,7 @@ class RedisCommandTest
     }
 
     @Test
-    void shouldSayThatNoStoreIsKnown() throws IOException
+    void shouldReportMissingStore() throws IOException
     {
         Files.write(config, List.of("aeron.dir=" + driver));
 

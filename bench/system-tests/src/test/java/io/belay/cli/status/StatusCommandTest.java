@@ -116,7 +116,7 @@ class StatusCommandTest
     }
 
     @Test
-    void shouldAnswerNoWhileTheStandbyIsMissing()
+    void shouldExitWith1WhileStandbyIsMissing()
     {
         alpha = cluster.start(ALPHA);
         alpha.awaitState(BTC, "OPENING_STANDBY");
@@ -174,7 +174,7 @@ class StatusCommandTest
     }
 
     @Test
-    void shouldShowWhatWentWrong()
+    void shouldShowErrors()
     {
         alpha = cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
@@ -194,7 +194,7 @@ class StatusCommandTest
     }
 
     @Test
-    void shouldShowWhatTheJournalHasOnceTheNodeHasStopped() throws IOException
+    void shouldShowJournalStateOfStoppedNode() throws IOException
     {
         startPair();
         append("one\ntwo\n", "--node", ALPHA);
@@ -223,7 +223,7 @@ class StatusCommandTest
     }
 
     @Test
-    void shouldAppendEachLineAndTellWhichIsNotDurable() throws Exception
+    void shouldAppendEachLineAndReportNonDurableOnes() throws Exception
     {
         startPair();
         final CommandRun run = append("one\n\n" + "x".repeat(Cluster.FRAME_LENGTH_MAX + 1) + "\nzwölf\n",

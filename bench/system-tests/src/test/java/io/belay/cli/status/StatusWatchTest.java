@@ -110,7 +110,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldRefuseAnIntervalThatIsNone()
+    void shouldRejectInvalidInterval()
     {
         alpha = cluster.start(ALPHA);
         for (final String interval : new String[]{"0", "1", "soon", "-5ms"})
@@ -123,7 +123,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldRefuseAMarketThatTheNodeDoesNotKeep()
+    void shouldRejectMarketNotOnNode()
     {
         alpha = cluster.start(ALPHA);
         alpha.awaitState(BTC, "OPENING_STANDBY");
@@ -133,7 +133,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldShowHowLongEntriesWaitWhileTheStandbyIsAway() throws Exception
+    void shouldShowEntryWaitTimeWhileStandbyIsDown() throws Exception
     {
         final RunningNode beta = startPair("3s"); // Longer than it takes to stop a node and append.
         final BelayClient client = cluster.connect(ALPHA);
@@ -156,7 +156,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldCountAppendsAcksBytesAndForces()
+    void shouldCountAppendsAcksBytesAndFsyncs()
     {
         startPair();
         append(cluster.connect(ALPHA), BTC, 20);
@@ -191,7 +191,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldShowNoTimesOfAnEarlierOwnership()
+    void shouldShowNoLatenciesFromEarlierOwnership()
     {
         startPair();
         final BelayClient client = cluster.connect(ALPHA);
@@ -215,7 +215,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldWriteOneObjectALineWithRatesOfTheTimeBetween()
+    void shouldWriteJsonLinesWithRatesPerInterval()
     {
         startPair();
         awaitAllOnBothDisks();
@@ -273,7 +273,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldFitEightyColumnsAndClearNothingWhenItIsNoTerminal()
+    void shouldFit80ColumnsAndNotClearScreenWithoutTerminal()
     {
         startPair();
         awaitAllOnBothDisks();
@@ -287,7 +287,7 @@ class StatusWatchTest
     }
 
     @Test
-    void shouldSayThatTheNodeIsGoneAndGoOnWhenItIsStartedAgain() throws Exception
+    void shouldReportStoppedNodeAndResumeAfterRestart() throws Exception
     {
         startPair();
         try (Child watch = Child.belay(

@@ -48,7 +48,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldNotSleepOnWhatHasComeWhileItSent() throws Exception
+    void shouldNotSleepWhenMessagesArrivedDuringSend() throws Exception
     {
         isComing = true;
 
@@ -56,7 +56,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldSendAllThatWaitedBeforeItWaitsForTheDisk() throws Exception
+    void shouldSendPendingMessagesBeforeWaitingForDisk() throws Exception
     {
         final SharedThreadAgent thread = thread(agent("owner", OwnerAgent.APPEND_LIMIT, 3), agent("journal", 1));
 
@@ -67,7 +67,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldMaintainTheNetworkOnlyWhenIdleAndNotAgainWhileItWaitsAwake() throws Exception
+    void shouldMaintainNetworkOnlyWhenIdleAndNotAgainWhileSpinning() throws Exception
     {
         final SharedThreadAgent thread = thread(agent("owner", 1, 0, 0), agent("journal", 0, 0, 0));
         final List<Integer> counts = new ArrayList<>();
@@ -81,7 +81,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldNotPutASyncOffForAStandbyThatIsCaughtUp() throws Exception
+    void shouldNotDelayFsyncWhileStandbyCatchesUp() throws Exception
     {
         isCatchingUp = true;
 
@@ -91,7 +91,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldLeaveTheOwnerAloneWhileSyncsAreShort() throws Exception
+    void shouldNotUseFallbackThreadWhileFsyncsAreShort() throws Exception
     {
         final SharedThreadAgent thread = thread(agent("owner", 0, 0, 0), agent("journal", 1, 1, 1));
         inJournal = () -> assertEquals(0, thread.fallback().doWork());
@@ -106,7 +106,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldHaveAStandInRunTheOwnerDuringALongSync() throws Exception
+    void shouldRunOwnerOnFallbackThreadDuringLongFsync() throws Exception
     {
         final SharedThreadAgent thread = thread(agent("owner", 0, 0, 0), agent("journal", 1));
         inJournal = () -> assertEquals(
@@ -151,7 +151,7 @@ class SharedThreadAgentTest
     }
 
     @Test
-    void shouldStoreLongAndShortFramesAtBothNodesAndFillOneThatComesBack()
+    void shouldReplicateLongAndShortFramesAndCatchUpRestartedNode()
     {
         try (Cluster cluster = Cluster.withoutDriver(directory)
             .with("belay.threading", "SHARED").with("belay.driver.embedded", "true").with("belay.driver.profile", "frugal"))

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program that does not close its client. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ForgottenClientTest
+class UnclosedClientTest
 {
     @TempDir
     private Path directory;
@@ -39,7 +39,7 @@ class ForgottenClientTest
     }
 
     @Test
-    void shouldEndWhenItsOwnThreadsHaveEnded() throws Exception
+    void shouldExitJvmWithoutClosingClient() throws Exception
     {
         try (Cluster cluster = Cluster.withDriver(directory))
         {
