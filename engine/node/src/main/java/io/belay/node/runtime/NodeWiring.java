@@ -350,7 +350,8 @@ public final class NodeWiring implements AutoCloseable
         {
             final Long2ObjectHashMap<String> names = marketNames();
             final CoordinatorLossReporter losses = new CoordinatorLossReporter(errors);
-            final CoordinatorLog log = new CoordinatorLog(config.group(), aeronStreams.aeron().context().aeronDirectoryName(),
+            // Responses must arrive at the node's endpoint, which firewalls admit. Only the driver of the links can bind it.
+            final CoordinatorLog log = new CoordinatorLog(config.group(), links.streams().aeron().context().aeronDirectoryName(),
                 config.self().endpoint(), losses);
             closeables.push(log);
             final CoordinatorArbiter coordinatorArbiter =
