@@ -177,7 +177,7 @@ public final class Belay implements Callable<Integer>
      */
     public static CommandLine commandLine()
     {
-        return commandLine((name) -> true);
+        return commandLine((name) -> true, "");
     }
 
     /**
@@ -189,20 +189,22 @@ public final class Belay implements Callable<Integer>
      */
     public static CommandLine commandLineFor(final String... args)
     {
-        final CommandLine one = commandLine((name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name));
+        final CommandLine one = commandLine(
+            (name) -> args.length > 0 && name.equals(args[0]) && !HELP.equals(name), args.length > 1 ? args[1] : "");
 
         one.setExpandAtFiles(ArgumentGuard.mayExpandArgumentFiles(args));
 
         return one.getSubcommands().size() > 1 ? one : commandLine(); // exit-codes is always registered.
     }
 
-    private static CommandLine commandLine(final Predicate<String> isWanted)
+    private static CommandLine commandLine(final Predicate<String> isWanted, final String subcommand)
     {
         final CommandLine commandLine = new CommandLine(new Belay());
         final CommandList commands = CommandList.installIn(commandLine);
         COMMANDS.forEach((group, types) -> types.stream()
             .filter((type) -> isWanted.test(nameOf(type)))
-            .forEach((type) -> commands.add(group, new CommandLine(type))));
+            .forEach((type) -> commands.add(
+                group, KvCommand.class == type ? KvCommand.commandLine(subcommand) : new CommandLine(type))));
         ServiceLoader.load(SubCommand.class).stream()
             .filter((provider) -> isWanted.test(nameOf(provider.type())))
             .map(ServiceLoader.Provider::get)

@@ -10,6 +10,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -31,18 +33,33 @@ import java.util.concurrent.locks.LockSupport;
             "the first market, and 'belay kv split' moves ranges of keys to the others. 'belay kv serve' runs on each " +
             "node's machine, with the node's configuration, and maintains a replica of the store. A write that exits with " +
             "status 0 is as durable as an append. Old versions stay readable for the duration belay.kv.NAME.history."},
-    subcommands = {
-        KvCommand.Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
-        KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvTransaction.class, KvWatch.class, KvReads.History.class,
-        KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class, KvUpgrade.class,
-        KvShards.class, KvSplit.class, KvMerge.class, KvPartition.class, KvLocks.class, KvHeat.class},
     mixinStandardHelpOptions = true)
 public final class KvCommand implements Callable<Integer>
 {
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
+        Serve.class, KvReads.Get.class, KvWrites.Put.class, KvWrites.Delete.class, KvReads.Scan.class,
+        KvReads.Count.class, KvWrites.Add.class, KvWrites.Expire.class, KvTransaction.class, KvWatch.class,
+        KvReads.History.class, KvExport.class, KvImport.class, KvResend.class, KvWrites.Compact.class, KvStatus.class,
+        KvUpgrade.class, KvShards.class, KvSplit.class, KvMerge.class, KvPartition.class, KvLocks.class, KvHeat.class);
 
     @Spec
     private CommandSpec spec;
+
+    /**
+     * Builds the command line for one invocation. Registering all subcommands takes longer than running most of them.
+     *
+     * @param subcommand the only subcommand to register. If there is none of that name, all are registered.
+     */
+    public static CommandLine commandLine(final String subcommand)
+    {
+        final List<Class<?>> named =
+            SUBCOMMANDS.stream().filter((type) -> type.getAnnotation(Command.class).name().equals(subcommand)).toList();
+        final CommandLine commandLine = new CommandLine(new KvCommand());
+        (named.isEmpty() ? SUBCOMMANDS : named).forEach(commandLine::addSubcommand);
+
+        return commandLine;
+    }
 
     @Override
     public Integer call()

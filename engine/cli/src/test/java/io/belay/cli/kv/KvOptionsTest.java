@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
 class KvOptionsTest
@@ -19,7 +18,7 @@ class KvOptionsTest
 
     private static String selectedReplica(final String arguments)
     {
-        final ParseResult result = new CommandLine(new KvCommand()).parseArgs(arguments.split(" ", -1));
+        final ParseResult result = KvCommand.commandLine("").parseArgs(arguments.split(" ", -1));
 
         return result.subcommand().matchedOptionValue("--copy", "");
     }
