@@ -2,6 +2,7 @@ package io.belay.node;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,25 +19,26 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReaderException;
 import io.belay.fixture.Cluster;
+import io.belay.fixture.SharedCluster;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Readers that follow a market on real nodes. */
+/** Local readers of real nodes. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReaderTest
 {
-    private static final String BTC = "BTC-USD";
     private static final int LONG_FRAME = 900_000;
 
-    @TempDir
-    private Path directory;
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster();
+
     private Cluster cluster;
-    private RunningNode alpha;
+    private String marketName;
     private Market market;
     private long appended;
     private final List<Long> txids = new ArrayList<>();
@@ -44,24 +46,22 @@ class ReaderTest
     @BeforeEach
     void start()
     {
-        cluster = Cluster.withDriver(directory);
-        cluster.start(BETA);
-        alpha = cluster.start(ALPHA);
-        market = cluster.connect(ALPHA).market(BTC);
+        use(shared.cluster(), shared.newMarket());
     }
 
-    @AfterEach
-    void close()
+    private void use(final Cluster running, final String name)
     {
-        cluster.close();
+        cluster = running;
+        marketName = name;
+        market = cluster.connect(ALPHA).market(name);
     }
 
     private BelayReader.Context context()
     {
-        return new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).markets(BTC);
+        return cluster.machine().readerContext().markets(marketName);
     }
 
-    /** Appends frames whose last byte is their number. */
+    /** Appends frames whose last byte is their txid. */
     private void append(final int count, final int length)
     {
         for (int i = 0; i < count; i++)
@@ -135,14 +135,15 @@ class ReaderTest
     }
 
     @Test
-    void shouldGoOnWhereItWasWhenTheNodeBeginsAnew()
+    void shouldGoOnWhereItWasWhenTheNodeBeginsAnew(@TempDir final Path directory)
     {
+        use(shared.cluster().closeLater(Cluster.withDriver(directory)).startNodes(), BTC);
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context().node(ALPHA)))
         {
             readTo(reader, 5);
-            alpha.close();
-            alpha = cluster.start(ALPHA);
+            cluster.alpha().close();
+            cluster.start(ALPHA);
             append(5, 100);
             readTo(reader, 10);
         }

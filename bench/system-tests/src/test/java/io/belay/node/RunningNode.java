@@ -10,7 +10,8 @@ import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 
 /**
- * A node in this process, with what it has said on standard error and why it failed.
+ * A node in this JVM, with its log and its failure. It is in this package because it uses
+ * package-private methods of {@link Node}.
  */
 public final class RunningNode implements AutoCloseable
 {
@@ -18,6 +19,7 @@ public final class RunningNode implements AutoCloseable
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final AtomicReference<NodeFailure> failure = new AtomicReference<>();
     private Node node;
+    private volatile boolean isClosed;
 
     private RunningNode(final NodeConfig config)
     {
@@ -45,6 +47,7 @@ public final class RunningNode implements AutoCloseable
         return config.directory();
     }
 
+    /** Returns what the node has logged. */
     public String err()
     {
         return err.toString(StandardCharsets.UTF_8);
@@ -53,6 +56,12 @@ public final class RunningNode implements AutoCloseable
     public NodeFailure failure()
     {
         return failure.get();
+    }
+
+    /** Returns whether the node has neither failed nor been stopped. */
+    public boolean isRunning()
+    {
+        return !isClosed && null == failure();
     }
 
     public NodeStatus status()
@@ -70,11 +79,11 @@ public final class RunningNode implements AutoCloseable
         awaitState(market, "LIVE");
     }
 
-    /** Until it takes appends of a market, on so many disks. */
+    /** Waits until the node owns a market and accepts appends at the given W. */
     public void awaitOwner(final String market, final int w)
     {
         Await.until(
-            config.self().name() + " takes appends with W=" + w,
+            config.self().name() + " accepts appends with W=" + w,
             () -> market(market).isOwner() && w == market(market).w() && "LIVE".equals(market(market).state()),
             () -> status().markets() + err());
     }
@@ -87,22 +96,24 @@ public final class RunningNode implements AutoCloseable
             () -> status().markets() + err());
     }
 
-    /** Closes it once the other nodes go on without it, on a busy machine too. */
+    /** Shuts the node down gracefully, with enough time for the other nodes to take over even on a busy machine. */
     public void leave()
     {
         node.leave(60_000_000_000L);
         close();
     }
 
-    /** For the other nodes it dies. */
+    /** Stops the node without notifying the others, to which it looks killed. */
     public void crash()
     {
+        isClosed = true;
         node.closeAbruptly();
     }
 
     @Override
     public void close()
     {
+        isClosed = true;
         CloseHelper.close(node);
     }
 }

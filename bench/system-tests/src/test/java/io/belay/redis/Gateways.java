@@ -6,6 +6,7 @@ import static io.belay.fixture.StoreCalls.change;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.belay.fixture.Cluster;
+import io.belay.fixture.Reusable;
 import io.belay.kv.BelayStore;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.transport.Await;
@@ -24,14 +25,13 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.extension.AfterEachCallback;
-import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Starts gateways and clients for a test, and closes them after it. All tests of a JVM share one cluster and one gateway for
- * each of its stores, which are started on first use. Tests that use them must not run in parallel.
+ * each of its stores, which are started on first use. After a failed test, the next one gets new ones.
  */
-final class Gateways implements BeforeEachCallback, AfterEachCallback
+final class Gateways implements AfterEachCallback
 {
     /** A store with one shard. */
     static final String PLAIN = "plain";
@@ -46,27 +46,40 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
     /** A market that stays empty. */
     static final String EMPTY = "empty";
 
+    private static final Reusable<Shared> REUSABLE = new Reusable<>(Shared::new);
+
     private final Deque<AutoCloseable> closeables = new ConcurrentLinkedDeque<>();
     private final List<RedisGateway> used = new ArrayList<>();
-    private ExtensionContext.Store rootStore;
-
-    @Override
-    public void beforeEach(final ExtensionContext context)
-    {
-        rootStore = context.getRoot().getStore(ExtensionContext.Namespace.create(Gateways.class));
-    }
+    private Shared shared;
 
     @Override
     public void afterEach(final ExtensionContext context)
     {
         final List<Throwable> failures = used.stream().map(RedisGateway::failure).toList();
-        CloseHelper.closeAll(closeables);
-        failures.forEach((failure) -> assertNull(failure, "a thread of the gateway has failed"));
+        try
+        {
+            CloseHelper.closeAll(closeables);
+            failures.forEach((failure) -> assertNull(failure, "a thread of the gateway has failed"));
+            if (null != shared && context.getExecutionException().isEmpty())
+            {
+                REUSABLE.release(shared);
+                shared = null;
+            }
+        }
+        finally
+        {
+            CloseHelper.close(shared);
+        }
     }
 
-    private Shared shared()
+    private synchronized Shared shared()
     {
-        return rootStore.computeIfAbsent(Shared.class, (key) -> new Shared(), Shared.class);
+        if (null == shared)
+        {
+            shared = REUSABLE.take();
+        }
+
+        return shared;
     }
 
     Cluster cluster()
@@ -158,7 +171,7 @@ final class Gateways implements BeforeEachCallback, AfterEachCallback
         Await.until(statistic + " is " + value, () -> value == gateway.get(statistic), () -> gateway.get(statistic));
     }
 
-    /** JUnit closes it after the last test. */
+    /** The cluster, and the gateways of its stores. */
     private static final class Shared implements AutoCloseable
     {
         private final Map<String, RedisGateway> gateways = new HashMap<>();

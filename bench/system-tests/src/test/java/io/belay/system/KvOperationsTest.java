@@ -2,7 +2,6 @@ package io.belay.system;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
-import static io.belay.fixture.Cluster.STORE;
 import static io.belay.fixture.Failures.assertFails;
 import static io.belay.fixture.Failures.throwUnchecked;
 import static io.belay.fixture.StoreCalls.awaitResponses;
@@ -36,7 +35,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.belay.fixture.Cluster;
+import io.belay.fixture.SharedCluster;
+import io.belay.fixture.Stores;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
@@ -49,48 +49,34 @@ import io.belay.kv.View;
 import io.belay.kv.Watch;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.transport.Await;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Adds, expiries, locks, pipelining and statistics. All tests share one pair of nodes, and each has keys of its own. */
+/** Adds, expiries, locks, pipelining and statistics. All tests share one store, and each has keys of its own. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KvOperationsTest
 {
-    @TempDir
-    private static Path directory;
-    private static Cluster cluster;
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster();
+
+    private Stores stores;
     private final List<Answer> answers = new ArrayList<>();
     private BelayStore store;
-
-    @BeforeAll
-    static void start()
-    {
-        cluster = Cluster.withDriver(directory).withStore(STORE)
-            .with("belay.replica.timeout", "30s");
-        cluster.startAll();
-    }
-
-    @AfterAll
-    static void stop()
-    {
-        cluster.close();
-    }
 
     @BeforeEach
     void connect()
     {
-        store = cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
+        stores = SHARED.cluster().stores();
+        store = stores.connect(stores.context(SHARED.store()).answerHandler((answer) -> answers.add(answer.copy())));
     }
 
     @AfterEach
     void disconnect()
     {
-        cluster.stores().closeClients();
+        stores.closeClients();
     }
 
     @Test
@@ -99,7 +85,7 @@ class KvOperationsTest
         final byte[] limit = bytes("limit");
         assertEquals(1000, store.add(limit, 1000));
         final List<FutureTask<List<Answer>>> clients =
-            Stream.generate(() -> cluster.stores().connect(STORE)).limit(6).map((client) ->
+            Stream.generate(() -> stores.connect(SHARED.store())).limit(6).map((client) ->
             new FutureTask<>(() -> Stream.generate(() -> client.add(limit, -7, 0, Long.MAX_VALUE)).limit(30).toList())).toList();
         clients.forEach((client) -> new Thread(client).start());
 
@@ -164,7 +150,7 @@ class KvOperationsTest
     @Test
     void shouldValidateTheReadsOfABodyThatThrowsAnErrorOrACheckedException()
     {
-        final BelayStore other = cluster.stores().connect(STORE);
+        final BelayStore other = stores.connect(SHARED.store());
         for (final Throwable thrown : List.of(new LinkageError("closed"), new IOException("closed")))
         {
             store.put("gate", "closed");
@@ -289,8 +275,8 @@ class KvOperationsTest
         // On a busy machine, the replica may respond too late for one attempt.
         Await.until("the command is sent", () ->
         {
-            try (BelayStore idle = cluster.stores().connect(
-                cluster.stores().context(STORE).answerHandler((answer) -> answers.add(0, answer.copy()))))
+            try (BelayStore idle = stores.connect(
+                stores.context(SHARED.store()).answerHandler((answer) -> answers.add(0, answer.copy()))))
             {
                 idle.put("idle", "1");
                 final long oldNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(600);
@@ -307,7 +293,7 @@ class KvOperationsTest
     @Test
     void shouldCountRefusalsConflictsAndReads()
     {
-        final BelayStore owner = cluster.stores().connect(cluster.stores().context(STORE).copy(ALPHA));
+        final BelayStore owner = stores.connect(stores.context(SHARED.store()).copy(ALPHA));
         final List<Statistic> counters = List.of(Statistic.COMMANDS, Statistic.KEY_CONFLICTS, Statistic.REFUSED_OUT_OF_BOUNDS);
         owner.put("counted/a", "1");
         final List<Long> before = counters.stream().map((counter) -> statistic(owner, ALPHA, counter)).toList();
@@ -377,7 +363,7 @@ class KvOperationsTest
     {
         final byte[] lock = bytes("lock/fenced");
         final long oldToken = store.put(lock, bytes("anna"), Duration.ofMillis(200));
-        final BelayStore waiter = cluster.stores().connect(STORE);
+        final BelayStore waiter = stores.connect(SHARED.store());
         final Batch acquire = new Batch().expect(lock, 0).put(lock, bytes("ben"), Duration.ofHours(1));
         Answer attempt = waiter.commit(acquire);
         if (!attempt.isDone())

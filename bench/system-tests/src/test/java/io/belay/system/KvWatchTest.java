@@ -1,7 +1,6 @@
 package io.belay.system;
 
 import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.STORE;
 import static io.belay.fixture.Cluster.TIMEOUT_NS;
 import static io.belay.fixture.Failures.assertFails;
 import static io.belay.fixture.Failures.assertRefused;
@@ -16,7 +15,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +28,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-import io.belay.fixture.Cluster;
+import io.belay.fixture.SharedCluster;
+import io.belay.fixture.Stores;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Change;
@@ -43,51 +42,37 @@ import io.belay.kv.Watch;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.transport.Await;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Watches on a healthy store. All tests share one pair of nodes, and each has keys of its own. */
+/** Watches on a healthy store. All tests share one store, and each has keys of its own. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class KvWatchTest
 {
-    @TempDir
-    private static Path directory;
-    private static Cluster cluster;
+    @RegisterExtension
+    static final SharedCluster SHARED = new SharedCluster();
+
+    private Stores stores;
     private BelayStore store;
     private BelayStore watcher;
-
-    @BeforeAll
-    static void start()
-    {
-        cluster = Cluster.withDriver(directory).withStore(STORE)
-            .with("belay.replica.timeout", "30s");
-        cluster.startAll();
-    }
-
-    @AfterAll
-    static void stop()
-    {
-        cluster.close();
-    }
 
     @BeforeEach
     void connect()
     {
-        store = cluster.stores().connect(STORE);
-        watcher = cluster.stores().connect(STORE);
+        stores = SHARED.cluster().stores();
+        store = stores.connect(SHARED.store());
+        watcher = stores.connect(SHARED.store());
     }
 
     @AfterEach
     void disconnect()
     {
-        cluster.stores().closeClients();
+        stores.closeClients();
     }
 
     private static void assertChanges(final Watch watch, final String... expected)

@@ -1,7 +1,7 @@
 package io.belay.system;
 
 import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,8 +22,9 @@ import io.belay.fanout.FrameServer;
 import io.belay.fanout.ReaderException;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
+import io.belay.fixture.SharedCluster;
 import io.belay.node.NodeStatus;
-import io.belay.node.RunningNode;
+import io.belay.node.config.ClusterConfig;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,20 +33,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reader on another machine, which a separate media driver imitates. */
+/** Readers on another machine, which is simulated by a separate media driver. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RemoteReaderTest
 {
-    private static final String BTC = "BTC-USD";
     private static final int LONG_FRAME = 900_000;
+
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster();
 
     @TempDir
     private Path directory;
     private Cluster cluster;
-    private RunningNode alpha;
+    private String marketName;
     private BelayDriver readersDriver;
     private Serving serving;
     private final List<Long> txids = new ArrayList<>();
@@ -93,9 +97,8 @@ class RemoteReaderTest
     @BeforeEach
     void start()
     {
-        cluster = Cluster.withDriver(directory);
-        cluster.start(BETA);
-        alpha = cluster.start(ALPHA);
+        cluster = shared.cluster();
+        marketName = shared.newMarket();
         readersDriver = BelayDriver.launch(DriverConfig.embedded());
         serving = new Serving("127.0.0.1:" + UdpPorts.free());
     }
@@ -105,18 +108,17 @@ class RemoteReaderTest
     {
         serving.close();
         readersDriver.close();
-        cluster.close();
     }
 
     private BelayReader.Context context()
     {
         return new BelayReader.Context()
-            .aeronDirectoryName(readersDriver.aeronDirectoryName()).from(serving.server.endpoint());
+            .aeronDirectoryName(readersDriver.aeronDirectoryName()).from(serving.server.endpoint()).markets(marketName);
     }
 
     private void append(final int count, final int length)
     {
-        final Market market = cluster.connect(ALPHA).market(BTC);
+        final Market market = cluster.connect(ALPHA).market(marketName);
         for (int i = 0; i < count; i++)
         {
             final Outcome outcome = market.appendAndAwait(new UnsafeBuffer(new byte[length]), 0, length);
@@ -165,7 +167,7 @@ class RemoteReaderTest
         final ReaderException unknown =
             assertThrows(ReaderException.class, () -> BelayReader.connect(context().markets("ETH-USD")));
         assertEquals(ReaderException.Code.UNKNOWN_MARKET, unknown.code(), unknown::getMessage);
-        assertTrue(unknown.getMessage().contains("its markets are " + BTC), unknown::getMessage);
+        assertTrue(unknown.getMessage().contains("its markets are " + cluster.markets().get(0)), unknown::getMessage);
 
         final ReaderException nonsense = assertThrows(ReaderException.class, () -> BelayReader.connect(context().from("here")));
         assertTrue(nonsense.getMessage().contains("'here'"), nonsense::getMessage);
@@ -194,7 +196,7 @@ class RemoteReaderTest
     {
         append(5, 100);
         try (Child read = Child.belayWithoutDriver(directory.resolve("nowhere"), "read", "--from", serving.server.endpoint(),
-            "--all", "--limit", "5", "--journal", directory.resolve("copy").toString(), "--name", "copy"))
+            "--market", marketName, "--all", "--limit", "5", "--journal", directory.resolve("copy").toString(), "--name", "copy"))
         {
             assertEquals(0, read.awaitExit(), read::output);
             assertTrue(read.output().contains(" txid=5 "), read::output);
@@ -204,12 +206,16 @@ class RemoteReaderTest
     @Test
     void shouldResumeAfterNodeRestartAndServerRestart()
     {
+        serving.close();
+        cluster = shared.cluster().closeLater(Cluster.withDriver(directory)).startNodes();
+        marketName = BTC;
+        serving = new Serving(ClusterConfig.freeEndpoint());
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context()))
         {
             readTo(reader, 5);
-            alpha.close();
-            alpha = cluster.start(ALPHA);
+            cluster.alpha().close();
+            cluster.start(ALPHA);
             append(5, 100);
             readTo(reader, 10);
 
@@ -240,7 +246,8 @@ class RemoteReaderTest
 
     private void awaitState(final NodeStatus.ReaderState state)
     {
-        Await.until("risk is " + state, () -> alpha.status().readers().stream().anyMatch((reader) ->
-            "risk".equals(reader.name()) && state == reader.state() && 0 == reader.lagFrames()), () -> alpha.status().readers());
+        Await.until("risk is " + state, () -> cluster.alpha().status().readers().stream().anyMatch((reader) ->
+            "risk".equals(reader.name()) && state == reader.state() && 0 == reader.lagFrames()),
+                () -> cluster.alpha().status().readers());
     }
 }

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.fixture.Cluster;
-import io.belay.node.RunningNode;
+import io.belay.fixture.SharedCluster;
 import io.belay.runner.Command;
 import io.belay.runner.ConcurrentGateway;
 import io.belay.runner.Gateway;
@@ -27,12 +27,10 @@ import io.belay.runner.Step;
 import io.belay.transport.Await;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -50,10 +48,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -62,36 +58,19 @@ import java.util.stream.Stream;
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaTest
 {
-    private static final int MARKET_COUNT = 20;
-    private static final AtomicInteger USED_MARKETS = new AtomicInteger();
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster();
 
-    @TempDir
-    private static Path directory;
-    private static Cluster cluster;
-    private static RunningNode beta;
-    private final String market = "M" + USED_MARKETS.getAndIncrement();
-    private final RunnerFixture site = new RunnerFixture(cluster, market);
+    private Cluster cluster;
+    private String market;
+    private RunnerFixture site;
 
-    @BeforeAll
-    static void startNodes()
+    @BeforeEach
+    void start()
     {
-        cluster = Cluster.withDriver(directory).with("belay.replica.timeout", "10s")
-            .with("belay.markets", IntStream.range(0, MARKET_COUNT).mapToObj((i) -> "M" + i).collect(Collectors.joining(",")));
-        final RunningNode alpha = cluster.start(ALPHA);
-        beta = cluster.start(BETA);
-        alpha.awaitOwner("M" + (MARKET_COUNT - 1), 2);
-    }
-
-    @AfterAll
-    static void stopNodes()
-    {
-        cluster.close();
-    }
-
-    @AfterEach
-    void close()
-    {
-        site.close();
+        cluster = shared.cluster();
+        market = shared.newMarket();
+        site = cluster.closeLater(new RunnerFixture(cluster, market));
     }
 
     @Test
@@ -378,7 +357,7 @@ class ReplicaTest
             hanging));
         Await.until("it is the primary", () -> old.await(1_000_000) >= 0 && Role.PRIMARY == old.role());
         final Replica next = site.start(site.at(BETA).takeoverAfter(Duration.ofMillis(200)), new Ledger(), Role.PRIMARY);
-        beta.awaitOwner(market, 2);
+        cluster.beta().awaitOwner(market, 2);
         assertEquals("1", next.submit("add 1").join().text());
 
         // It does not know yet that it was deposed, and its client can reach the new owner.
