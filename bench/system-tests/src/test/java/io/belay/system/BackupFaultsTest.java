@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.PublishedFileObjects;
+import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.journal.Sha256;
@@ -121,7 +122,7 @@ class BackupFaultsTest
         expect(2, "no cold tier is configured: use --from", belay("files", "check"));
         expect(6, "contains no market", check());
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
         awaitStored(BTC, cluster.market(BTC).append(ALPHA, 100, 100));
         awaitStored(QUIET, 0);
         process.terminate();
@@ -156,7 +157,7 @@ class BackupFaultsTest
     void shouldReuploadMissingOrTruncatedObjects() throws IOException
     {
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
         final long last = cluster.market(BTC).append(ALPHA, 70_000, 10);
         awaitStored(BTC, last);
 
@@ -182,7 +183,7 @@ class BackupFaultsTest
     {
         cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         cluster.startNodes();
-        final Child first = cluster.files().start(ALPHA);
+        final Child first = cluster.files().startInChild(ALPHA);
         cluster.market(BTC).append(ALPHA, 3 * 65_536, 10);
         final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
         awaitStored(BTC, last);
@@ -216,7 +217,7 @@ class BackupFaultsTest
     {
         Files.writeString(folder(QUIET), "a file where the market's folder belongs");
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
         awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK != point.state() && point.pendingSinceMs() > 0);
 
@@ -233,12 +234,12 @@ class BackupFaultsTest
         cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         cluster.startNodes();
         final long early = cluster.market(BTC).append(ALPHA, 16, LARGE);
-        final Child first = cluster.files().start(ALPHA);
+        final Child first = cluster.files().startInChild(ALPHA);
         awaitStored(BTC, early);
         first.terminate();
 
         final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
-        final Child idle = cluster.files().start(ALPHA, "-Dbelay.files.cold.interval=1h");
+        final Child idle = cluster.files().startInChild(ALPHA, "-Dbelay.files.cold.interval=1h");
         awaitPoint(BTC, (point) -> point.pendingSinceMs() > 0);
         Await.until("status counts unstored frames as lag",
             () -> belay("status", cluster.alpha().directory()).out().matches("(?s).*files-alpha +live +16 [^\\n]*M\\n.*"),
@@ -272,7 +273,7 @@ class BackupFaultsTest
     {
         cluster.with(FilesKeys.MARKET, QUIET);
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
         expect(0, "", cluster.files().command(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08"),
             Files.writeString(directory.resolve("old"), "0.9"), Files.createFile(directory.resolve("empty"))));
         expect(0, "files=3 ", cluster.files().command(ALPHA, "pull"));
@@ -318,7 +319,7 @@ class BackupFaultsTest
             assertEquals(60, drill.market(BTC).append(ALPHA, 50, 100));
             for (final String node : List.of(ALPHA, BETA))
             {
-                drill.files().start(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal")
+                drill.files().startInChild(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal")
                     .terminate();
             }
 
@@ -341,14 +342,14 @@ class BackupFaultsTest
         cluster.destroySite();
         expect(0, "", belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
         cluster.start(BETA);
-        final Child standby = cluster.files().start(BETA);
+        final BackgroundCommand standby = cluster.files().start(BETA);
         Await.until("the empty standby's process reads", () -> isReadToEnd(cluster.beta()));
 
         // A standby's readers do not get the start of the forced epoch before a frame follows it.
         final long objects = objectCount();
         cluster.start(ALPHA);
         cluster.alpha().awaitOwner(BTC, 2);
-        final Child owner = cluster.files().start(ALPHA);
+        final Child owner = cluster.files().startInChild(ALPHA);
         Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(cluster.beta()));
         owner.terminate();
         Files.delete(first(".origin"));

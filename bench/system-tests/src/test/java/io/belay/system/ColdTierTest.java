@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.files.s3.S3Proxy;
+import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
@@ -109,7 +110,7 @@ class ColdTierTest
     {
         expect(6, "contains no market", belay("rebuild", copy, "--from", cold));
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
         awaitStored(cold, cluster.market(BTC).append(ALPHA, 1_000, 100));
         assertEquals(143, process.terminate());
 
@@ -141,7 +142,7 @@ class ColdTierTest
         final List<Path> before = objects(cold, "");
         cluster.startNodes();
 
-        final Child process = cluster.files().start(ALPHA);
+        final Child process = cluster.files().startInChild(ALPHA);
 
         assertEquals(6, process.awaitExit());
         assertTrue(process.output().contains("from another cluster"), process::output);
@@ -153,7 +154,7 @@ class ColdTierTest
     {
         cluster.with("belay.markets", BTC + ",QUIET");
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final BackgroundCommand process = cluster.files().start(ALPHA);
         awaitStored(cold, cluster.market(BTC).append(ALPHA, 100, 100));
         awaitPlan(cold, "plan QUIET");
         Files.move(cold, directory.resolve("dead disk"));
@@ -178,7 +179,7 @@ class ColdTierTest
         final Path other = Files.createDirectory(directory.resolve("other"));
         cluster.startNodes();
         cluster.files().start(ALPHA);
-        final Child killed = cluster.files().start(BETA, "-Dbelay.files.cold=" + other);
+        final Child killed = cluster.files().startInChild(BETA, "-Dbelay.files.cold=" + other);
         cluster.market(BTC).append(ALPHA, 20_000, 40);
         cluster.market(BTC).operate("handover", ALPHA, "--to", BETA);
         awaitStored(other, cluster.market(BTC).append(BETA, 20_000, 40));
@@ -243,7 +244,7 @@ class ColdTierTest
     {
         cluster.with("belay.journal.retention.bytes", "4m");
         cluster.startNodes();
-        final Child first = cluster.files().start(ALPHA);
+        final Child first = cluster.files().startInChild(ALPHA);
         awaitStored(cold, cluster.market(BTC).append(ALPHA, 2, LARGE));
         first.kill();
         final long last = cluster.market(BTC).append(ALPHA, 16, LARGE);
@@ -270,7 +271,7 @@ class ColdTierTest
     {
         cluster.with("belay.journal.retention.bytes", "4m").with("belay.readers.keep.bytes", "1g");
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final BackgroundCommand process = cluster.files().start(ALPHA);
         awaitStored(cold, cluster.market(BTC).append(ALPHA, 1, 100));
         Files.move(cold, directory.resolve("unmounted"));
         cluster.market(BTC).append(ALPHA, 1, 100);

@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -78,10 +79,11 @@ class PublishedFilesTest
         }
     }
 
-    private Child addAtAlpha()
+    /** Starts the nodes and a file service in the given way, and publishes the source directory. */
+    private <T> T addAtAlpha(final Function<String, T> service)
     {
         cluster.startNodes();
-        final Child process = cluster.files().start(ALPHA);
+        final T process = service.apply(ALPHA);
         expect(0, "added name=\"rates/empty\" bytes=0", cluster.files().command(ALPHA, "add", source));
         expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
 
@@ -93,7 +95,7 @@ class PublishedFilesTest
     {
         expect(2, "is not in belay.markets", cluster.files().command(ALPHA, "list", "-Dbelay.files.market=other"));
         expect(6, "has never run in", cluster.files().command(ALPHA, "add", source));
-        addAtAlpha();
+        addAtAlpha(cluster.files()::start);
 
         for (final String name : List.of("/etc/passwd", "../up", "a//b", "a\0b", ".belay/lock", "RATES/EMPTY", "rates"))
         {
@@ -116,7 +118,7 @@ class PublishedFilesTest
     @Test
     void shouldDownloadFromAnyPeerRepairCorruptionAndRemoveEverywhere() throws IOException
     {
-        final Child origin = addAtAlpha();
+        final Child origin = addAtAlpha(cluster.files()::startInChild);
         cluster.files().start(BETA);
         expect(0, "\"complete\":true", cluster.files().command(BETA, "pull", "--format", "json"));
         assertHasAll(BETA);
@@ -147,7 +149,7 @@ class PublishedFilesTest
     @Test
     void shouldRemoveEveryNameAsItIsListed() throws IOException
     {
-        addAtAlpha();
+        addAtAlpha(cluster.files()::start);
         for (final String name : List.of("Zürich.csv", "say \"hi\"", "a\u202Eb", "-n", "@pom.xml", "Ame\u0301lie"))
         {
             expect(0, "added", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as=" + name));
@@ -172,11 +174,12 @@ class PublishedFilesTest
         Files.setPosixFilePermissions(source.resolve("eur rates.csv"), PosixFilePermissions.fromString("rwx------"));
         Files.createDirectory(source.resolve("unused"));
         cluster.with("belay.journal.retention.bytes", "4m");
-        addAtAlpha().kill(); // A snapshot stored during the appends could be renewed, which would add a frame.
+        addAtAlpha(cluster.files()::startInChild)
+            .kill(); // A snapshot stored during the appends could be renewed, which would add a frame.
         final long txid = cluster.market(BTC).append(ALPHA, 16, 900_000);
         cluster.market(BTC).awaitRetired(ALPHA, 4);
         cluster.market(BTC).snapshot(ALPHA, txid);
-        final Child early = cluster.files().start(ALPHA);
+        final Child early = cluster.files().startInChild(ALPHA);
         Await.until("the files market has a snapshot",
             () -> 0 == Commands.belay("restore", cluster.alpha().directory(), "--market",
             "files", "--out", directory.resolve("state")).code(), cluster::log);
@@ -205,7 +208,7 @@ class PublishedFilesTest
     @Test
     void shouldBeCaughtUpButIncompleteWhileNoPeerHasFile()
     {
-        addAtAlpha().kill();
+        addAtAlpha(cluster.files()::startInChild).kill();
 
         expect(1, "missing=2 running=true caughtUp=true complete=false", cluster.files().command(BETA, "pull"));
         expect(0, "missing name=\"rates/2026/ticks\"", cluster.files().command(BETA, "list"));
@@ -219,15 +222,15 @@ class PublishedFilesTest
     void shouldGiveAThirdMachineAllFilesThoughRetentionHasDeletedTheirAnnouncements() throws IOException
     {
         cluster.with("belay.journal.retention.bytes", "4m");
-        addAtAlpha();
+        addAtAlpha(cluster.files()::start);
         cluster.market(BTC).append(ALPHA, 16, 900_000);
         cluster.market(BTC).awaitRetired(ALPHA, 4);
         final String server = "127.0.0.1:" + UdpPorts.free();
-        cluster.children().belay("serve", "--listen", server, "--aeron-dir", cluster.aeronDirectory(), "--node",
+        cluster.children().onThread("serve", "--listen", server, "--aeron-dir", cluster.aeronDirectory(), "--node",
             ALPHA).awaitLine("READY");
         expect(2, "belay.files.from", cluster.files().command(GAMMA, "pull"));
 
-        cluster.files().start(GAMMA, "-Dbelay.files.from=" + server, "-Daeron.dir=");
+        cluster.files().startInChild(GAMMA, "-Dbelay.files.from=" + server, "-Daeron.dir=");
         expect(0, "files=3 missing=0", cluster.files().command(GAMMA, "pull", "-Dbelay.files.from=" + server));
         Files.writeString(source.resolve("empty"), "no more");
         expect(0, "bytes=7", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", "rates/empty"));

@@ -79,7 +79,7 @@ final class ReleaseServices
         {
             cluster.startNodes();
             Files.write(release.file("store.txt"), fillStore(cluster));
-            final List<Child> processes = List.of(cluster.files().start(ALPHA), cluster.files().start(BETA));
+            final List<Child> processes = List.of(cluster.files().startInChild(ALPHA), cluster.files().startInChild(BETA));
             announceFiles(cluster, directory.resolveSibling("announced"));
             cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, (int)SNAPSHOT_TXID, Release.LARGE_BYTES));
             cluster.market(BTC).append(ALPHA, 10, 100);

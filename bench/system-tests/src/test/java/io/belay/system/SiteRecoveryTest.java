@@ -99,7 +99,7 @@ class SiteRecoveryTest
         expect(1, "replay from txid:31", belay("restore", cluster.beta().directory(), "--market", BTC, "--out", state));
         assertTrue(Files.notExists(state));
 
-        final Child files = cluster.files().start(ALPHA);
+        final Child files = cluster.files().startInChild(ALPHA);
         awaitPlan("firstTxid=31 storedTxid=59 ");
         files.kill();
         cluster.market(BTC).operate("handover", ALPHA, "--to", BETA);
