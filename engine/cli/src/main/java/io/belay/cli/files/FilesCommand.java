@@ -25,6 +25,7 @@ import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
+import io.belay.support.thread.Interrupts;
 import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
 import org.agrona.CloseHelper;
@@ -94,7 +95,7 @@ public final class FilesCommand implements Callable<Integer>
         @Override
         public void close()
         {
-            CloseHelper.quietCloseAll(process, driver);
+            Interrupts.runCleared(() -> CloseHelper.quietCloseAll(process, driver)); // Closing waits for the workers.
         }
     }
 
