@@ -29,10 +29,10 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills the processes of nodes and a client at random moments. Every acknowledged frame must be in both journals, once and in
@@ -137,10 +137,21 @@ class KillTest
         return text.toString();
     }
 
-    /** The standby's own driver dies with it, whereas a shared driver keeps the dead node's streams open. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldLoseNothingAcknowledgedWhenAnyOfThemIsKilledAgainAndAgain(final boolean hasOwnDriver) throws IOException
+    /** The driver survives, and keeps the streams of a killed node open. */
+    @Test
+    void shouldLoseNothingAcknowledgedWhenAnyOfThemIsKilledAgainAndAgain() throws IOException
+    {
+        killRepeatedly(false);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldLoseNothingAcknowledgedWhenTheStandbyIsKilledWithItsEmbeddedDriver() throws IOException
+    {
+        killRepeatedly(true);
+    }
+
+    private void killRepeatedly(final boolean hasOwnDriver) throws IOException
     {
         hasStandbyOwnDriver = hasOwnDriver;
         startAll();

@@ -46,6 +46,7 @@ import io.belay.transport.UdpPorts;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Interrupts, closes, second threads and pauses in programs that use the client, the reader and the store's client. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class LibraryCallsTest
 {
     private static final String BTC = "BTC-USD";

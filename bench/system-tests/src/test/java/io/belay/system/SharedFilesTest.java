@@ -22,12 +22,14 @@ import io.belay.node.NodeStatus;
 import io.belay.node.status.ReaderRetentionFile;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files in a media driver's directory, which processes of several users create and read. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class SharedFilesTest
 {
     private static final String BTC = "BTC-USD";

@@ -18,6 +18,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.status.PublishedMarkets;
 import io.belay.transport.Await;
 import io.belay.wire.Epoch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stress test: every row that two nodes publish during continuous hand-overs describes a state that can exist. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class MarketGaugesTest
 {
     private static final List<String> MARKETS = IntStream.range(0, 16).mapToObj((i) -> "M" + i).toList();
