@@ -1,5 +1,6 @@
 package io.belay.transport;
 
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -12,6 +13,8 @@ public final class Await
     /** Polling takes CPU time from the awaited work, so the pause is a tenth of the elapsed time, within these limits. */
     private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The upper limit is higher for a condition that is expensive, such as running a command or reading a journal. */
+    private static final int PAUSE_PER_CPU_TIME = 5;
 
     private Await()
     {
@@ -25,6 +28,7 @@ public final class Await
     public static void until(final String description, final BooleanSupplier condition, final Supplier<Object> currentState)
     {
         final long startNs = System.nanoTime();
+        long cpuNs = 0;
         while (!condition.getAsBoolean())
         {
             final long waitedNs = System.nanoTime() - startNs;
@@ -35,7 +39,15 @@ public final class Await
                     "; current state: " + currentState.get());
             }
 
-            LockSupport.parkNanos(Math.max(PAUSE_NS_MIN, Math.min(waitedNs / 10, PAUSE_NS_MAX)));
+            long pauseNs = Math.max(PAUSE_NS_MIN, waitedNs / 10);
+            if (pauseNs > PAUSE_NS_MAX)
+            {
+                final long previousCpuNs = cpuNs;
+                cpuNs = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+                pauseNs = Math.min(pauseNs, Math.max(PAUSE_NS_MAX, PAUSE_PER_CPU_TIME * (cpuNs - previousCpuNs)));
+            }
+
+            LockSupport.parkNanos(pauseNs);
         }
     }
 }
