@@ -96,7 +96,7 @@ class ReaderTest
     }
 
     @Test
-    void shouldRefuseAMarketThatNobodyKeeps()
+    void shouldRejectUnknownMarket()
     {
         final ReaderException ex = assertThrows(
             ReaderException.class, () -> BelayReader.connect(context().markets("ETH-USD")));
@@ -104,7 +104,7 @@ class ReaderTest
     }
 
     @Test
-    void shouldReadEachFrameOnceAlsoWhenItSleptWhileTheRingWentRound()
+    void shouldReadEachFrameOnceEvenAfterRingBufferOverrun()
     {
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context()))
@@ -121,7 +121,7 @@ class ReaderTest
     }
 
     @Test
-    void shouldReadAtTheStandbyWhatIsCommitted()
+    void shouldReadCommittedFramesAtStandby()
     {
         append(5, 100);
         try (BelayReader reader = BelayReader.connect(context().node(BETA)))
@@ -135,7 +135,7 @@ class ReaderTest
     }
 
     @Test
-    void shouldGoOnWhereItWasWhenTheNodeBeginsAnew(@TempDir final Path directory)
+    void shouldResumeAfterNodeRestart(@TempDir final Path directory)
     {
         use(shared.cluster().closeLater(Cluster.withDriver(directory)).startNodes(), BTC);
         append(5, 100);
@@ -152,7 +152,7 @@ class ReaderTest
     }
 
     @Test
-    void shouldGoOnBehindItsPositionInAnotherLifeAtAnotherNode()
+    void shouldResumeFromSavedPositionAtAnotherNode()
     {
         append(5, 100);
         final BelayReader.Context next;

@@ -139,7 +139,7 @@ class KillTest
 
     /** The driver survives, and keeps the streams of a killed node open. */
     @Test
-    void shouldLoseNothingAcknowledgedWhenAnyOfThemIsKilledAgainAndAgain() throws IOException
+    void shouldLoseNoAcknowledgedAppendWhenAnyProcessIsKilledRepeatedly() throws IOException
     {
         killRepeatedly(false);
     }
