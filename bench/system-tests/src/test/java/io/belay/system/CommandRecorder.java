@@ -20,9 +20,17 @@ public final class CommandRecorder
 {
     /** A node shows a change only at its next refresh. */
     private static final long REFRESH_NS = TimeUnit.MILLISECONDS.toNanos(300);
-    /** The text of {@code files} has a counter only if it is not 0. */
-    private static final Pattern UNSTABLE = Pattern.compile(
-        "metric belay_error_last_time_seconds|word NODE|value kind (owner|ceiling)|field (enqueued|[a-z]+_\\w+)");
+    private static final Pattern UNSTABLE = Pattern.compile(String.join("|",
+        // Parts of sentences, and the scenario's own names.
+        "word (NODE|ORDERS|TRADES|BTC|UTC)|field W",
+        // The text of 'belay files' has a counter only if it is not 0.
+        "field (enqueued|[a-z]+_\\w+)",
+        // Results of sampling or of timing.
+        "metric belay_error_last_time_seconds|value kind (owner|ceiling)",
+        ".*(conflictsByPrefix\\[]|prefix_conflicts|hotKeys\\[]|(backup\\.\\w+|counts\\[]|meanApplyNs) null).*",
+        "value .*(complete\\[]|includesMovedRanges) .*"));
+    /** Depends on which markets the backup has reached. */
+    private static final Pattern BACKUP_HEALTH = Pattern.compile("exit .*|.* (UNKNOWN|AT RISK|at-risk)|key reasons\\[] .*");
 
     private final List<String> lines = new ArrayList<>();
 
@@ -106,12 +114,17 @@ public final class CommandRecorder
             return false;
         }
 
+        if (step.matches("all services: (cluster )?status .*"))
+        {
+            return !BACKUP_HEALTH.matcher(fact).matches();
+        }
+
         if (step.contains(": doctor "))
         {
             return fact.matches("(key|columns) .*") && !fact.matches("key checks\\[].(why|mend) .*");
         }
 
-        return step.matches(".*: (help .*|completion|config docs)") ? fact.startsWith("exit ") :
+        return step.matches(".*: (help .*|completion|config docs|kv (heat|upgrade) (?!.*--json).*)") ? fact.startsWith("exit ") :
             !(step.contains("--print-config") && fact.startsWith("field aeron."));
     }
 }

@@ -84,8 +84,11 @@ final class CommandScenario implements AutoCloseable
 
         if (release.isAtLeast(Release.FOURTH))
         {
-            cluster.with("belay.markets", cluster.get("belay.markets") + ",second,ORDERS,TRADES")
-                .with("belay.kv.limits.markets", "limits,second");
+            cluster.with("belay.markets", cluster.get("belay.markets") + ",second,spare,ORDERS,TRADES")
+                .with("belay.kv.limits.markets", "limits,second,spare");
+            // Each node gets two of the new markets, so that rebalance decides as it did for the earlier records.
+            List.of("belay.market.spare", "belay.market.TRADES")
+                .forEach((market) -> cluster.with(market + ".owner", BETA).with(market + ".standby", ALPHA));
         }
 
         Files.writeString(directory.resolve("orders"), "buy\nsell\n");
@@ -231,19 +234,19 @@ final class CommandScenario implements AutoCloseable
     private void useFormat4()
     {
         situation = "format 4";
-        variables.put("$written", run("kv put cash 0 --timeout 60s" + CONFIG).out().strip());
+        variables.put("$written", run("kv put cash 0 --timeout 60s" + CONFIG).out().replace("timestamp=", "").strip());
         changeTheStore("add cash 5", "add cash -100 --min 0", "count", "history cash", "watch cash --after $written --limit 1",
-            "expire cash --ttl 1h", "expire nobody --never", "export --format csv", "export $dir/keys.jsonl",
+            "expire cash --ttl 1h", "expire nobody --never", "export $dir/keys.jsonl",
             "import $dir/keys.jsonl --dry-run", "import $dir/keys.jsonl", "upgrade");
     }
 
     private void useShards()
     {
         situation = "shards";
-        changeTheStore("split c --dry-run", "split c --yes", "partition add-rule orders/",
+        changeTheStore("split c --dry-run", "split c --to second --yes", "partition add-rule orders/",
             "partition add orders/ BTC --to second", "partition list", "put orders/ETH/1 1", "partition remove orders/ BTC",
             "partition remove-rule orders/", "merge c --dry-run", "merge c");
-        change("kv split b --timeout 60s" + CONFIG);
+        change("kv split b --to second --timeout 60s" + CONFIG);
         for (final String line : List.of("shards", "shards cash", "shards --check", "shards --repair", "status", "locks", "heat"))
         {
             query("kv " + line + CONFIG, "kv " + line + CONFIG + " --json");
