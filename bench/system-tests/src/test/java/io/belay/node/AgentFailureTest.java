@@ -90,7 +90,7 @@ class AgentFailureTest
             final Publication appends =
                 stranger.addPublication("aeron:ipc", NodeStreams.APPEND_STREAM_BASE + 1);
             Await.until("a message that is none", () -> appends.offer(buffer, 0, 100) > 0);
-            Await.until("the node says so", () -> null != failure.get(), () -> node);
+            Await.until("the node reports the failure", () -> null != failure.get(), () -> node);
             assertEquals(NodeFailure.Kind.AGENT_FAILED, failure.get().kind(), failure.get()::toString);
 
             assertNotStored(market);

@@ -49,7 +49,7 @@ class BadInputTest
     private Cluster cluster;
     private RunningNode alpha;
     private RunningNode beta;
-    private Aeron stranger;
+    private Aeron thirdParty;
     private Market market;
     private int appended;
 
@@ -73,7 +73,7 @@ class BadInputTest
         alpha = cluster.start(ALPHA);
         beta = cluster.start(BETA);
         alpha.awaitLive(BTC);
-        stranger = Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.aeronDirectory()));
+        thirdParty = Aeron.connect(new Aeron.Context().aeronDirectoryName(cluster.aeronDirectory()));
         final BelayClient client = cluster.connect(ALPHA);
         market = client.market(BTC);
     }
@@ -81,25 +81,25 @@ class BadInputTest
     @AfterEach
     void stop()
     {
-        CloseHelper.close(stranger);
+        CloseHelper.close(thirdParty);
         cluster.close();
     }
 
     private Publication wal(final String node)
     {
-        return stranger.addPublication(
+        return thirdParty.addPublication(
             "aeron:udp?endpoint=" + cluster.get("belay.node." + node + ".endpoint"), NodeStreams.WAL_STREAM_ID);
     }
 
     private Publication acks(final String node)
     {
-        return stranger.addPublication(
+        return thirdParty.addPublication(
             "aeron:udp?endpoint=" + cluster.get("belay.node." + node + ".endpoint"), NodeStreams.ACK_STREAM_ID);
     }
 
     private Publication appends()
     {
-        return stranger.addPublication("aeron:ipc", NodeStreams.APPEND_STREAM_BASE + 1);
+        return thirdParty.addPublication("aeron:ipc", NodeStreams.APPEND_STREAM_BASE + 1);
     }
 
     private void send(final Publication publication, final int length)
@@ -135,7 +135,7 @@ class BadInputTest
     }
 
     /** Sends nine invalid messages, one of each kind. */
-    private void throwDefects(
+    private void sendInvalidMessages(
         final Publication publication,
         final int schemaId,
         final int templateId,
@@ -166,14 +166,14 @@ class BadInputTest
     void shouldCountAndReportMalformedMessages()
     {
         appendDurably();
-        throwDefects(wal(ALPHA), WalFrameDecoder.SCHEMA_ID, WalFrameDecoder.TEMPLATE_ID, WalFrameDecoder.BLOCK_LENGTH,
+        sendInvalidMessages(wal(ALPHA), WalFrameDecoder.SCHEMA_ID, WalFrameDecoder.TEMPLATE_ID, WalFrameDecoder.BLOCK_LENGTH,
             WalFrameAckDecoder.TEMPLATE_ID, WalFrameAckDecoder.SCHEMA_ID, WalFrameAckDecoder.BLOCK_LENGTH);
         Await.until("9 on the WAL", () -> 9 == alpha.status().defects(), () -> alpha.status());
-        throwDefects(acks(ALPHA), WalFrameAckDecoder.SCHEMA_ID, WalFrameAckDecoder.TEMPLATE_ID,
+        sendInvalidMessages(acks(ALPHA), WalFrameAckDecoder.SCHEMA_ID, WalFrameAckDecoder.TEMPLATE_ID,
             WalFrameAckDecoder.BLOCK_LENGTH,
             OutcomeDecoder.TEMPLATE_ID, OutcomeDecoder.SCHEMA_ID, OutcomeDecoder.BLOCK_LENGTH);
         Await.until("9 acks", () -> 18 == alpha.status().defects(), () -> alpha.status());
-        throwDefects(appends(), AppendDecoder.SCHEMA_ID, AppendDecoder.TEMPLATE_ID, AppendDecoder.BLOCK_LENGTH,
+        sendInvalidMessages(appends(), AppendDecoder.SCHEMA_ID, AppendDecoder.TEMPLATE_ID, AppendDecoder.BLOCK_LENGTH,
             OutcomeDecoder.TEMPLATE_ID, OutcomeDecoder.SCHEMA_ID, OutcomeDecoder.BLOCK_LENGTH);
         Await.until("9 requests", () -> 27 == alpha.status().defects(), () -> alpha.status());
         Await.until("each is an error", () -> 27 == alpha.status().errorCount(), () -> alpha.status());

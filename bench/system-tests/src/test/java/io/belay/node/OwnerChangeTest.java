@@ -152,7 +152,7 @@ class OwnerChangeTest
         final Market market = cluster.connect(BETA).market(BTC);
         appendDurably(market, "b", 1);
 
-        Await.until("beta misses its second disk", () -> beta.err().contains(" alpha is unresponsive"), beta::err);
+        Await.until("beta reports its standby as unresponsive", () -> beta.err().contains(" alpha is unresponsive"), beta::err);
         alpha = cluster.start(ALPHA);
         awaitPair(beta, alpha);
         appendDurably(market, "c", 2);
@@ -213,7 +213,7 @@ class OwnerChangeTest
             assertEquals(1, outcomes.get(0).txid());
 
             final Outcome next = append(market, "b");
-            assertEquals(2, next.clientSequence(), "sequences go on behind those of the earlier process");
+            assertEquals(2, next.clientSequence(), "sequences continue after those of the earlier process");
             assertEquals(2, next.txid());
         }
     }
@@ -294,7 +294,7 @@ class OwnerChangeTest
                 final Change there = atBeta.operator().promote(BTC, false, TIMEOUT_NS);
                 assertTrue(there.isDone(), there::toString);
                 // Refused until the old owner has caught up as the standby.
-                Await.until("it is back", () -> atAlpha.operator().promote(BTC, false, TIMEOUT_NS).isDone());
+                Await.until("alpha is promoted again", () -> atAlpha.operator().promote(BTC, false, TIMEOUT_NS).isDone());
             });
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[8]);
             long sent = 0;

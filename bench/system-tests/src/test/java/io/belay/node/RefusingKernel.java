@@ -38,17 +38,17 @@ public final class RefusingKernel implements AutoCloseable
         return attach(pid, directory, "delay_enter=1000000000", "-P", file.toString());
     }
 
-    private static RefusingKernel attach(final long pid, final Path directory, final String what, final String... options)
+    private static RefusingKernel attach(final long pid, final Path directory, final String injection, final String... options)
         throws IOException
     {
-        final Path said = directory.resolve("strace");
+        final Path outputFile = directory.resolve("strace");
         final Process strace;
         try
         {
             final ProcessBuilder builder = new ProcessBuilder("strace", "-f", "-o", "/dev/null", "-p", Long.toString(pid),
-                "-e", "trace=" + CALLS, "-e", "inject=" + CALLS + ":" + what);
+                "-e", "trace=" + CALLS, "-e", "inject=" + CALLS + ":" + injection);
             builder.command().addAll(List.of(options));
-            strace = builder.redirectErrorStream(true).redirectOutput(said.toFile()).start();
+            strace = builder.redirectErrorStream(true).redirectOutput(outputFile.toFile()).start();
         }
         catch (final IOException ex)
         {
@@ -56,8 +56,8 @@ public final class RefusingKernel implements AutoCloseable
             throw ex;
         }
 
-        Await.until("strace is attached, or cannot be", () -> !strace.isAlive() || read(said).contains("attached"));
-        assumeTrue(strace.isAlive(), () -> "strace may not attach: " + read(said));
+        Await.until("strace is attached, or cannot be", () -> !strace.isAlive() || read(outputFile).contains("attached"));
+        assumeTrue(strace.isAlive(), () -> "strace may not attach: " + read(outputFile));
 
         return new RefusingKernel(strace);
     }

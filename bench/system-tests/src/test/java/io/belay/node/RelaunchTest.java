@@ -44,7 +44,7 @@ class RelaunchTest
                 node.awaitLive(BTC);
                 assertTrue(left().stream().anyMatch((name) -> name.contains("belay-owner")), left()::toString);
                 cluster.machine().stopDriver();
-                Await.until("it is noticed", () -> null != node.failure(), node::err);
+                Await.until("the node reports the failure", () -> null != node.failure(), node::err);
                 assertEquals(NodeFailure.Kind.DRIVER_LOST, node.failure().kind(), node.failure()::toString);
                 node.close();
             }
@@ -111,7 +111,7 @@ class RelaunchTest
     {
         final RunningNode node = cluster.start(ALPHA);
         cluster.machine().stopDriver();
-        Await.until("it is noticed", () -> null != node.failure(), node::err);
+        Await.until("the node reports the failure", () -> null != node.failure(), node::err);
         assertTrue(node.failure().isPassing(), node.failure()::toString);
 
         return node;

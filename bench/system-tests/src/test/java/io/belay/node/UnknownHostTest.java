@@ -71,7 +71,7 @@ class UnknownHostTest
         final RunningNode alpha = cluster.start(ALPHA);
         alpha.awaitLive("SOL-USD");
         alpha.awaitLive("ETH-USD");
-        assertEquals(1, alpha.market("ETH-USD").w(), "by its policy it goes on alone");
+        assertEquals(1, alpha.market("ETH-USD").w(), "the policy lets the market run degraded");
         final String words = "belay.node.beta.endpoint=" + cluster.get("belay.node.beta.endpoint") +
             ": the host name cannot be resolved; retrying until it can";
         assertTrue(alpha.err().contains(words), alpha.err());

@@ -269,7 +269,7 @@ class AeronReplayTest
             final String next = err.toString().substring(at, err.toString().indexOf(';', at));
             assertTrue(Integer.parseInt(next) < texts.size(), next);
 
-            Await.until("what was sent", () -> subscription.poll(handler, 10) >= 0 &&
+            Await.until("the sent frames arrive", () -> subscription.poll(handler, 10) >= 0 &&
                 received.size() == Integer.parseInt(next) - 1);
             Await.until("no source", subscription::hasNoImages);
             final Thread again = replaying(exitCode, SHORT_IPC, "--from", next);

@@ -121,7 +121,7 @@ class ChangeCommandTest
     void shouldReplaceRunningStandby()
     {
         cluster.start(GAMMA);
-        Await.until("gamma heard", () ->
+        Await.until("gamma is reachable", () ->
             0 == run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", GAMMA).code());
 
         final CommandRun again = run("assign", "--node", ALPHA, "--market", "BTC-USD", "--standby", GAMMA);
@@ -140,7 +140,7 @@ class ChangeCommandTest
         beta.close();
         Await.until("the standby missed", () -> !"LIVE".equals(alpha.market("BTC-USD").state()) &&
             !"LIVE".equals(alpha.market("ETH-USD").state()));
-        Await.until("gamma heard", () -> 0 == run(
+        Await.until("gamma is reachable", () -> 0 == run(
             "assign", "--node", ALPHA, "--all-of", BETA, "--standby", GAMMA, "--old-disk-is-wiped").code(), gamma::err);
         gamma.awaitState("BTC-USD", "FOLLOWING");
         gamma.awaitState("ETH-USD", "FOLLOWING");

@@ -84,7 +84,7 @@ class ClusterStatusTest
         final RunningNode beta = cluster.start(BETA);
         try (Child alpha = Child.belay("node", cluster.file(ALPHA).toString()).awaitLine("READY"))
         {
-            Await.until("all is well", () -> 0 == status().code(), this::status);
+            Await.until("the cluster is healthy", () -> 0 == status().code(), this::status);
             assertTrue(status().out().matches("(?s)WELL .*BTC-USD +alpha +beta +2 +LIVE +\\d+ +stops if beta\n"),
                 () -> status().out());
             try (Child watch = Child.belay("cluster", "status", "--watch", "--config", cluster.file(BETA).toString()))
@@ -143,7 +143,7 @@ class ClusterStatusTest
             .with("belay.market.failover.after", "0");
         cluster.start(ALPHA);
         final RunningNode beta = cluster.start(BETA);
-        Await.until("all is well", () -> 0 == status().code(), this::status);
+        Await.until("the cluster is healthy", () -> 0 == status().code(), this::status);
         assertTrue(status().out().contains("300 markets"), () -> status().out());
         final String all = status("--all").out();
         assertEquals(300, all.lines().filter((line) -> line.contains("CONTINUOUS.")).count(), all);

@@ -106,7 +106,7 @@ class CoordinatorTest
         closeables.addAll(running);
         final Path file = Files.writeString(directory.resolve("group.properties"), "belay.coordination.members=" +
             members.all().stream().map(GroupMembers.Member::toString).collect(Collectors.joining(",")));
-        Await.until("all are there", () -> 0 == cluster("status", file).code(), () -> cluster("status", file));
+        Await.until("all coordinators are up", () -> 0 == cluster("status", file).code(), () -> cluster("status", file));
         assertFalse(cluster("status", file).out().contains("STANDBY"), "no market is known yet");
         final CommandRun all = cluster("members", file);
         assertEquals(1, all.out().lines().filter((line) -> line.endsWith("LEADS")).count(), all::out);
@@ -126,7 +126,7 @@ class CoordinatorTest
         Await.until("the others are ready", () -> 0 == probe(file, "c2").code(), () -> probe(file, "c2"));
 
         running.remove().close();
-        Await.until("nobody decides", () -> 4 == cluster("members", file).code(), () -> cluster("members", file));
+        Await.until("the quorum is lost", () -> 4 == cluster("members", file).code(), () -> cluster("members", file));
         final CommandRun one = cluster("members", file);
         assertEquals(1, one.out().lines().filter((line) -> line.endsWith("THERE")).count(), one::out);
         assertTrue(one.out().contains("\nno leader: "), one::out);

@@ -54,7 +54,7 @@ class DiskTest
     private static final String SOLO = "SOLO";
     private static final String PAIR = "PAIR";
     private static final String WAITS = "waits for its disk:";
-    private static final String GOES_ON = "no longer waiting for its disk";
+    private static final String RESUMED = "no longer waiting for its disk";
     private static final int FRAME_BYTES = 100_000;
 
     @TempDir
@@ -174,15 +174,16 @@ class DiskTest
     }
 
     /** A node publishes its status with a delay. */
-    private static void awaitWell(final RunningNode node)
+    private static void awaitHealthy(final RunningNode node)
     {
-        Await.until("status finds it well", () -> 0 == status(node).code(), () -> status(node));
+        Await.until("the node is healthy", () -> 0 == status(node).code(), () -> status(node));
     }
 
     /** Checks the log and status of a node whose disk is full. */
-    private static void assertSaysThatItWaits(final RunningNode node)
+    private static void assertReportsFullDisk(final RunningNode node)
     {
-        Await.until("it says that it waits", () -> 1 == linesWith(node, WAITS) && node.status().isJournalWaiting(), node::err);
+        Await.until("the node reports the full disk", () -> 1 == linesWith(node, WAITS) && node.status().isJournalWaiting(),
+            node::err);
         final CommandRun text = status(node);
         assertEquals(1, text.code(), text::toString);
         assertTrue(text.out().contains("WAITS FOR ITS DISK"), text::toString);
@@ -229,14 +230,14 @@ class DiskTest
             final Outcome last = outcomes.get(outcomes.size() - 1);
             assertTrue(last.isRefused(), last::toString);
             assertEquals(RefusalCode.JOURNAL_UNAVAILABLE, last.code(), last::toString);
-            assertSaysThatItWaits(alpha);
+            assertReportsFullDisk(alpha);
 
             // The node resumes automatically when there is free space.
             Files.delete(ballast);
-            Await.until("it takes appends", () -> append(market, ++next[0]).isDurable(), alpha::err);
-            Await.until("it says so", () -> 1 == linesWith(alpha, GOES_ON), alpha::err);
+            Await.until("the node accepts appends", () -> append(market, ++next[0]).isDurable(), alpha::err);
+            Await.until("the recovery is logged", () -> 1 == linesWith(alpha, RESUMED), alpha::err);
             assertEquals(1, linesWith(alpha, WAITS), alpha::err);
-            awaitWell(alpha);
+            awaitHealthy(alpha);
             client.close();
             alpha.close();
             assertNothingIsLost();
@@ -272,7 +273,7 @@ class DiskTest
                 }
             });
             trader.start();
-            assertSaysThatItWaits(beta);
+            assertReportsFullDisk(beta);
             alpha.awaitState(PAIR, "REPAIRING");
             assertEquals(1, status(alpha).code());
             assertFalse(alpha.status().isJournalWaiting());
@@ -280,9 +281,9 @@ class DiskTest
             Files.delete(ballast);
             alpha.awaitLive(PAIR);
             trader.join();
-            Await.until("it says so", () -> 1 == linesWith(beta, GOES_ON), beta::err);
+            Await.until("the recovery is logged", () -> 1 == linesWith(beta, RESUMED), beta::err);
             assertEquals(1, linesWith(beta, WAITS), beta::err);
-            awaitWell(beta);
+            awaitHealthy(beta);
             assertNull(beta.failure());
             assertNull(alpha.failure());
         });

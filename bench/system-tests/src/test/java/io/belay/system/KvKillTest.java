@@ -146,16 +146,16 @@ class KvKillTest
         for (final Writer writer : writers)
         {
             final int wanted = writer.steps.get() + STEPS_BETWEEN;
-            Await.until("it goes on", () -> writer.end.isDone() || writer.steps.get() >= wanted, cluster::log);
+            Await.until("the writer makes progress", () -> writer.end.isDone() || writer.steps.get() >= wanted, cluster::log);
             writer.end.getNow(null);
         }
     }
 
     /** Waits until the owner has its standby and both store replicas are ready, and returns the owner. */
-    private String awaitWhole(final BelayStore store)
+    private String awaitHealthy(final BelayStore store)
     {
         final List<String> owners = new ArrayList<>();
-        Await.until("all is whole", () ->
+        Await.until("the cluster is healthy", () ->
         {
             final Collection<CopyStatus> copies = store.status().values();
 
@@ -186,13 +186,13 @@ class KvKillTest
 
         for (final List<Map<String, Child>> victims : List.of(List.of(stores), List.of(nodes), List.of(nodes, stores)))
         {
-            final String owner = awaitWhole(store);
+            final String owner = awaitHealthy(store);
             victims.forEach((processes) -> processes.remove(owner).kill());
             awaitProgress();
             startWhatIsDead(owner);
         }
 
-        awaitWhole(store);
+        awaitHealthy(store);
         isOver = true;
         writers.forEach((writer) -> writer.end.join());
 

@@ -449,10 +449,10 @@ class KvRecoveryTest
 
         zeroFreePages("free");
 
-        final StringBuilder said = new StringBuilder("seed " + seed + "\n");
-        for (int start = 0; said.indexOf("READY") < 0; start++)
+        final StringBuilder output = new StringBuilder("seed " + seed + "\n");
+        for (int start = 0; output.indexOf("READY") < 0; start++)
         {
-            assertTrue(start < 5, said::toString);
+            assertTrue(start < 5, output::toString);
             try (Child process = Child.start(serving(BETA, "-XX:-CreateCoredumpOnCrash", "-XX:+SuppressFatalErrorMessage")))
             {
                 Await.until("it serves or ends", () -> !process.isAlive() || process.output().contains("READY"), process::output);
@@ -461,13 +461,13 @@ class KvRecoveryTest
                     clients.forEach((client) -> assertEquals(200, awaitEqual(client).keys()));
                 }
 
-                said.append(process.output()).append('\n');
+                output.append(process.output()).append('\n');
             }
         }
 
         for (final String store : stores)
         {
-            assertTrue(said.indexOf(cluster.stores().directoryOf(BETA, store) + " is corrupt") >= 0, said::toString);
+            assertTrue(output.indexOf(cluster.stores().directoryOf(BETA, store) + " is corrupt") >= 0, output::toString);
             assertTrue(Files.exists(cluster.stores().directoryOf(BETA, store + ".aside").resolve("data.mdb")), store);
         }
     }

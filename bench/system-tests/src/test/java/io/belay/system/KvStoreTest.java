@@ -733,7 +733,7 @@ class KvStoreTest
             Await.until("it is woken", () -> isWokenBy.test(() -> orders.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8)));
             Await.until("it reads", () -> reader.poll((frame) -> {}, 10) > 0);
             Await.until("the other one reads", () -> other.poll((frame) -> {}, 10) > 0);
-            Await.until("it sleeps on", () -> !isWokenBy.test(() -> small.exists("a")));
+            Await.until("the thread stays asleep", () -> !isWokenBy.test(() -> small.exists("a")));
         }
     }
 

@@ -142,7 +142,7 @@ class NodeCoordinatorTest
 
         end(alpha.directory());
         final String loss = "coordinator c1 stopped unexpectedly; the node continues without it";
-        Await.until("it is said", () -> alpha.err().contains(loss), alpha::err);
+        Await.until("the failure is logged", () -> alpha.err().contains(loss), alpha::err);
         assertTrue(alpha.status().errors().stream().anyMatch((error) -> error.text().contains(loss)), alpha::err);
         assertEquals("LIVE", alpha.market(BTC).state());
 
@@ -163,7 +163,8 @@ class NodeCoordinatorTest
             NodeConfig.from(Settings.of(cluster.properties(ALPHA))), new PrintStream(err, true, UTF_8)))
         {
             coordinator.start(null);
-            Await.until("it is said", () -> err.toString(UTF_8).contains("coordinator c1 cannot start: "), err::toString);
+            Await.until("the failure is logged", () -> err.toString(UTF_8).contains("coordinator c1 cannot start: "),
+                err::toString);
         }
     }
 
@@ -192,7 +193,7 @@ class NodeCoordinatorTest
         final RunningNode alpha = cluster.with(MEMBER, "c1").start(ALPHA);
         final RunningNode beta = cluster.with(MEMBER, "c2").start(BETA);
         alpha.awaitOwner(BTC, 2);
-        Await.until("both have told the group", () -> show(cluster, "keepers").out().endsWith("alpha        beta\n"),
+        Await.until("both nodes have reported", () -> show(cluster, "keepers").out().endsWith("alpha        beta\n"),
             () -> show(cluster, "keepers"));
 
         alpha.crash();
@@ -203,7 +204,7 @@ class NodeCoordinatorTest
 
         again.crash();
         beta.awaitOwner(BTC, 1);
-        Await.until("it is known", () -> show(cluster, "keepers").out().endsWith("beta         none: alpha is away\n"),
+        Await.until("alpha is shown as away", () -> show(cluster, "keepers").out().endsWith("beta         none: alpha is away\n"),
             () -> show(cluster, "keepers"));
 
         beta.crash();

@@ -311,7 +311,7 @@ class PairTest
             clients.forEach(BelayClient::poll);
         }
 
-        Await.until("all is answered", () ->
+        Await.until("all outcomes have arrived", () ->
         {
             clients.forEach(BelayClient::poll);
 
@@ -422,8 +422,8 @@ class PairTest
         appendDurably(market, bytes(100, 2));
         assertEquals(
             JournalContent.of(alpha.directory()).frames(BTC), JournalContent.of(second.directory()).frames(BTC));
-        final List<String> said = alpha.err().lines().filter((line) -> line.startsWith("belay: standby beta is")).toList();
+        final List<String> output = alpha.err().lines().filter((line) -> line.startsWith("belay: standby beta is")).toList();
         assertEquals(List.of("belay: standby beta is unresponsive", "belay: standby beta is reachable now"),
-            said.subList(Math.max(0, said.size() - 2), said.size()), "more before, where it took long to start");
+            output.subList(Math.max(0, output.size() - 2), output.size()), "more before, where it took long to start");
     }
 }

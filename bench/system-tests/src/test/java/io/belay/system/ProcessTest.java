@@ -48,7 +48,7 @@ class ProcessTest
     private static final String SOLO = "SOLO";
     private static final String BTC = "BTC-USD";
     /** A terminating process may leave files behind if it gets no CPU time for this long. */
-    private static final long FAREWELL_NS = 1_500_000_000L;
+    private static final long SHUTDOWN_NS = 1_500_000_000L;
     private static final String WAITS = "belay: waiting for the media driver in ";
 
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
@@ -120,7 +120,7 @@ class ProcessTest
 
         node.awaitLine(
             "belay: the media driver in " + aeronDirectory + " has stopped or is unresponsive; the node restarts automatically");
-        Await.until("it is said", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
+        Await.until("the node is shown as starting", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
         assertEquals(1, status.code(), status::toString);
         assertTrue(status.out().contains("waits for its media driver"), status::toString);
@@ -231,14 +231,14 @@ class ProcessTest
             "--timeout", "4s", lines(1_000_000)).awaitLine("DURABLE");
         node.kill();
         assertEquals(4, append.awaitExit(), append::output);
-        final List<String> said = append.output().lines().toList();
+        final List<String> output = append.output().lines().toList();
         final Matcher last = Pattern.compile(
             "belay: (\\d+) DURABLE, (\\d+) UNKNOWN, 0 REFUSED; line (\\d+) and later lines were not sent\\. An UNKNOWN line " +
                 "may have been .*")
-            .matcher(said.get(said.size() - 1));
-        assertTrue(last.matches(), () -> said.get(said.size() - 1));
-        final long durable = said.stream().filter((line) -> line.startsWith("DURABLE ")).count();
-        final long unknown = said.stream()
+            .matcher(output.get(output.size() - 1));
+        assertTrue(last.matches(), () -> output.get(output.size() - 1));
+        final long durable = output.stream().filter((line) -> line.startsWith("DURABLE ")).count();
+        final long unknown = output.stream()
             .filter((line) -> line.matches("UNKNOWN (timeout|node gone) line=\\d+")).count();
         assertEquals(durable, Long.parseLong(last.group(1)));
         assertEquals(unknown, Long.parseLong(last.group(2)));
@@ -246,7 +246,7 @@ class ProcessTest
         assertEquals(durable + unknown + 1, Long.parseLong(last.group(3)));
         // The loss of either the market or the whole node may be detected first.
         assertTrue(Pattern.compile("^belay: .*node 'alpha' (or its media driver has stopped|is gone)")
-            .matcher(said.get(said.size() - 2)).find(), () -> said.get(said.size() - 2));
+            .matcher(output.get(output.size() - 2)).find(), () -> output.get(output.size() - 2));
         assertFalse(append.output().contains("connect again"));
     }
 
@@ -307,8 +307,8 @@ class ProcessTest
         final Child driver = driver(cluster, "10s"); // Longer than a busy machine may pause a running node.
         final Child node = belay("node", cluster.file(ALPHA).toString()).awaitLine("READY");
         node.signal("STOP");
-        Await.until("it is seen", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).isStalled());
-        Await.until("the driver misses it", () -> !NodeStatus.read(cluster.directoryOf(ALPHA)).alive());
+        Await.until("the node is shown as stalled", () -> NodeStatus.read(cluster.directoryOf(ALPHA)).isStalled());
+        Await.until("the driver times out the node", () -> !NodeStatus.read(cluster.directoryOf(ALPHA)).alive());
         final CommandRun status = CommandRun.of("status", cluster.directoryOf(ALPHA).toString());
         assertEquals(4, status.code(), status::toString);
         assertTrue(status.out().contains("STALLED: no progress for "), status::toString);
@@ -453,7 +453,7 @@ class ProcessTest
         assertEquals(aeronDirectory, NodeStatus.read(cluster.directoryOf(ALPHA)).aeronDirectory());
         final long startNs = System.nanoTime();
         assertEquals(143, node.terminate(), node::output);
-        final boolean isLate = System.nanoTime() - startNs > FAREWELL_NS;
+        final boolean isLate = System.nanoTime() - startNs > SHUTDOWN_NS;
         assertTrue(isLate || !Files.exists(Path.of(aeronDirectory)), "left behind: " + aeronDirectory);
         IoUtil.delete(new File(aeronDirectory), true);
     }

@@ -140,7 +140,7 @@ class PublishedFilesTest
         expect(0, "removed name=\"rates/2026/ticks\"", cluster.files().command(BETA, "rm", "rates/2026"));
         for (final String machine : List.of(ALPHA, BETA))
         {
-            Await.until("it is gone", () -> cluster.files().command(machine, "pull").out().contains("files=2 missing=0"),
+            Await.until("the file is removed", () -> cluster.files().command(machine, "pull").out().contains("files=2 missing=0"),
                 cluster::log);
             assertFalse(Files.exists(folderOf(machine).resolve("rates/2026")));
         }

@@ -133,7 +133,7 @@ class ReaderJournalTest
 
         try (Child reader = Child.belay(command(copy)))
         {
-            Await.until("its place", () -> Files.exists(copy.resolve("position")), reader::output);
+            Await.until("the position is saved", () -> Files.exists(copy.resolve("position")), reader::output);
             refuses(CommandRun.of(command(copy)), "in use by process " + reader.pid());
         }
 
@@ -232,7 +232,7 @@ class ReaderJournalTest
     {
         try (Child reader = Child.belay(command(copy)))
         {
-            Await.until("its place", () -> Files.exists(copy.resolve("position")), reader::output);
+            Await.until("the position is saved", () -> Files.exists(copy.resolve("position")), reader::output);
             reader.kill(); // The reader has seen no frame, but must resume from here.
         }
 

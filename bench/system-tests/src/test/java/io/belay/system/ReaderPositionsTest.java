@@ -62,7 +62,7 @@ class ReaderPositionsTest
     private RunningNode alpha;
     private BelayClient client;
     private Path file;
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> received = new ArrayList<>();
 
     @AfterEach
     void stop()
@@ -122,10 +122,10 @@ class ReaderPositionsTest
 
     private BelayReader connect(final BelayReader.Context context, final WhenGone whenGone)
     {
-        heard.clear();
+        received.clear();
 
         return BelayReader.connect(
-            context.whenGone(whenGone).jumpHandler((jump) -> heard.add(jump.market() + " jumps, " + jump.cause())));
+            context.whenGone(whenGone).jumpHandler((jump) -> received.add(jump.market() + " jumps, " + jump.cause())));
     }
 
     private void readUntil(final BelayReader reader, final String... words)
@@ -133,21 +133,21 @@ class ReaderPositionsTest
         Await.until(String.join(", ", words), () ->
         {
             final long before = frameCount();
-            final int count = reader.await((frame) -> heard.add(frame.market() + " " + frame.txid()), 10, 1_000_000);
+            final int count = reader.await((frame) -> received.add(frame.market() + " " + frame.txid()), 10, 1_000_000);
             assertEquals(frameCount() - before, count);
 
-            return heard.containsAll(List.of(words));
-        }, heard::toString);
+            return received.containsAll(List.of(words));
+        }, received::toString);
     }
 
     private long frameCount()
     {
-        return heard.stream().filter((line) -> !line.contains("jumps")).count();
+        return received.stream().filter((line) -> !line.contains("jumps")).count();
     }
 
-    private List<String> heardOf(final String market)
+    private List<String> receivedOf(final String market)
     {
-        return heard.stream().filter((line) -> line.startsWith(market)).map((line) -> line.substring(market.length() + 1))
+        return received.stream().filter((line) -> line.startsWith(market)).map((line) -> line.substring(market.length() + 1))
             .toList();
     }
 
@@ -224,12 +224,12 @@ class ReaderPositionsTest
         append(BTC, 1, 8);
         expect(0, "BTC-USD txid=21 ", "read --resume FILE --limit 1");
 
-        spoilTheFirstFile();
+        corruptFirstFile();
         assertEquals(new MarketExtent(1, 21, 22), BelayReader.extents(local(), late).get(BTC), "its summary was enough");
         expect(3, "", "readers move --resume FILE --to 2020-01-01");
     }
 
-    private void spoilTheFirstFile() throws IOException
+    private void corruptFirstFile() throws IOException
     {
         final Path journal = NodeConfig.journalIn(alpha.directory());
         Await.until("the first file is sealed", () -> null != firstCycle(journal).summary());
@@ -257,8 +257,8 @@ class ReaderPositionsTest
             Await.until("old files are gone", () -> oldestTxid() > 10);
             append(ETH, 2, 8);
             readUntil(overtaken, "BTC-USD 20", "ETH-USD 3");
-            assertEquals(List.of("jumps, RETIRED", "2", "3"), heardOf(ETH));
-            assertEquals("jumps, RETIRED", heardOf(BTC).get(0));
+            assertEquals(List.of("jumps, RETIRED", "2", "3"), receivedOf(ETH));
+            assertEquals("jumps, RETIRED", receivedOf(BTC).get(0));
         }
 
         final Map<String, ReadPosition> places;
@@ -278,8 +278,8 @@ class ReaderPositionsTest
             try (BelayReader reader = connect(context, WhenGone.OLDEST))
             {
                 readUntil(reader, "BTC-USD 20", "ETH-USD 3");
-                assertEquals("jumps, RETIRED", heardOf(BTC).get(0));
-                assertEquals(List.of("2", "3"), heardOf(ETH));
+                assertEquals("jumps, RETIRED", receivedOf(BTC).get(0));
+                assertEquals(List.of("2", "3"), receivedOf(ETH));
                 assertEquals(1, reader.jumpCount());
             }
 
@@ -289,8 +289,8 @@ class ReaderPositionsTest
                 final long next = alpha.market(BTC).txid() + 1;
                 append(BTC, 1, 8);
                 readUntil(reader, "BTC-USD " + next);
-                assertEquals(List.of("jumps, RETIRED", "" + next), heardOf(BTC));
-                assertEquals(List.of("2", "3"), heardOf(ETH));
+                assertEquals(List.of("jumps, RETIRED", "" + next), receivedOf(BTC));
+                assertEquals(List.of("2", "3"), receivedOf(ETH));
             }
         }
 
@@ -325,16 +325,16 @@ class ReaderPositionsTest
             try (BelayReader reader = connect(local().from(server).positions(Map.of(BTC, place)), WhenGone.OLDEST))
             {
                 readUntil(reader, "BTC-USD 2", "ETH-USD 2");
-                assertEquals(List.of("jumps, ANOTHER_HISTORY", "1", "2"), heardOf(BTC));
-                assertEquals(List.of("1", "2"), heardOf(ETH));
+                assertEquals(List.of("jumps, ANOTHER_HISTORY", "1", "2"), receivedOf(BTC));
+                assertEquals(List.of("1", "2"), receivedOf(ETH));
             }
 
             try (BelayReader reader = connect(local().positions(Map.of(BTC, place)), WhenGone.NEWEST))
             {
                 readUntil(reader, "BTC-USD jumps, ANOTHER_HISTORY", "ETH-USD 2");
-                assertEquals(List.of("1", "2"), heardOf(ETH));
+                assertEquals(List.of("1", "2"), receivedOf(ETH));
                 assertEquals(2, reader.positions().get(BTC).txid());
-                assertEquals(1, heardOf(BTC).size());
+                assertEquals(1, receivedOf(BTC).size());
             }
         }
     }

@@ -109,12 +109,12 @@ class ReaderRetentionTest
     }
 
     /** Waits until the node has seen the readers' current positions. It polls them once a second. */
-    private void awaitLook()
+    private void awaitReaderScan()
     {
         final ReaderRetentionFile kept = new ReaderRetentionFile(cluster.aeronDirectory(), 1, alpha.status().instance());
         try (BelayReader other = BelayReader.connect(context().name("other")))
         {
-            Await.until("the next look", () -> kept.read().containsKey("other"), other::nodeName);
+            Await.until("the node has polled its readers", () -> kept.read().containsKey("other"), other::nodeName);
         }
     }
 
@@ -172,9 +172,9 @@ class ReaderRetentionTest
             "--aeron-dir", cluster.aeronDirectory(), "--node", ALPHA, "--resume", file.toString()))
         {
             child.awaitLines("{", 2);
-            Await.until("it says so", () -> 2 == alpha.market(BTC).committedTxid() &&
+            Await.until("the status is updated", () -> 2 == alpha.market(BTC).committedTxid() &&
                 alpha.status().readers().stream().anyMatch((reader) -> 0 == reader.lagFrames()), () -> alpha.status());
-            awaitLook();
+            awaitReaderScan();
             child.kill();
         }
 

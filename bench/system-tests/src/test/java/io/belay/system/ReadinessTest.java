@@ -66,7 +66,7 @@ class ReadinessTest
         final String endpoint = cluster.get("belay.node.beta.endpoint");
         cluster.with("belay.node.beta.endpoint", "127.0.0.1:" + UdpPorts.free());
         final RunningNode unreached = cluster.start(BETA);
-        Await.until("the standby misses its owner", () ->
+        Await.until("the standby reports the missing owner", () ->
         {
             assertProblem(unreached, "may lack entries");
 

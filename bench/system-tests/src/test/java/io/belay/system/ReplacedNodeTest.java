@@ -90,7 +90,7 @@ class ReplacedNodeTest extends ArbitratedPair
         gamma.crash();
 
         alpha = cluster.start(ALPHA);
-        Await.until("it misses its standby", () -> alpha.market(BTC).isOwner());
+        Await.until("alpha considers itself the owner", () -> alpha.market(BTC).isOwner());
         final CommandRun promoted = change("promote", ALPHA);
         assertEquals(1, promoted.code(), promoted::toString);
         assertTrue(promoted.out().contains("'belay cluster status' shows the market's replicas"), promoted::out);

@@ -125,10 +125,10 @@ class RetiredFramesTest
     }
 
     /** Asserts that both journals have the same frames after the snapshot's txid. */
-    private void assertSameBehind(final long txid, final long last)
+    private void assertSameAfter(final long txid, final long last)
     {
-        final List<JournalContent.Item> there = behind(alpha, txid);
-        assertEquals(there, behind(beta, txid));
+        final List<JournalContent.Item> there = framesAfter(alpha, txid);
+        assertEquals(there, framesAfter(beta, txid));
         assertEquals(last, there.get(there.size() - 1).txid());
         assertEquals(last - txid, there.size());
         for (final RunningNode node : List.of(alpha, beta))
@@ -138,7 +138,7 @@ class RetiredFramesTest
         }
     }
 
-    private static List<JournalContent.Item> behind(final RunningNode node, final long txid)
+    private static List<JournalContent.Item> framesAfter(final RunningNode node, final long txid)
     {
         return JournalContent.of(node.directory()).frames(BTC).stream().filter((item) -> item.txid() > txid).toList();
     }
@@ -160,7 +160,7 @@ class RetiredFramesTest
 
         store(last, 1_000);
         alpha.awaitLive(BTC);
-        assertSameBehind(last, append(1));
+        assertSameAfter(last, append(1));
     }
 
     @Test
@@ -178,12 +178,12 @@ class RetiredFramesTest
         beta = cluster.start(BETA);
 
         alpha.awaitLive(BTC);
-        assertTrue(part > 0, "nothing was left to go on with");
-        assertSameBehind(txid, append(2));
+        assertTrue(part > 0, "no partial file was left to resume from");
+        assertSameAfter(txid, append(2));
         beta.close();
         beta = cluster.start(BETA);
         alpha.awaitLive(BTC);
-        assertSameBehind(txid, append(1));
+        assertSameAfter(txid, append(1));
     }
 
     @Test
@@ -199,6 +199,6 @@ class RetiredFramesTest
 
         alpha.awaitLive(BTC);
         alpha.awaitLive(UNUSED);
-        assertSameBehind(txid, append(2));
+        assertSameAfter(txid, append(2));
     }
 }

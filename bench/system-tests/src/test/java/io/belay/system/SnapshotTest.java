@@ -178,7 +178,7 @@ class SnapshotTest
     {
         append(1);
         final RunningNode gamma = cluster.start(GAMMA);
-        Await.until("gamma was heard, and is the standby", () ->
+        Await.until("gamma is the standby", () ->
             client.operator().assign(BTC, GAMMA, false, false, TIMEOUT_NS).isDone(), gamma::err);
         final long txid = append(1);
         assertTrue(store(BTC, txid, state(3, 1_000)).isStored());

@@ -155,7 +155,7 @@ class StartTest
         assertTrue(alpha.status().alive());
     }
 
-    private boolean isSaid(final String words)
+    private boolean isReported(final String words)
     {
         try
         {
@@ -174,7 +174,7 @@ class StartTest
         cluster.with("belay.node.alpha.endpoint", "192.0.2.1:9001");
         final Thread start = new Thread(() -> assertThrows(RuntimeException.class, () -> cluster.start(ALPHA)));
         start.start();
-        Await.until("words about the address", () -> isSaid("the address is not assigned to this machine"));
+        Await.until("words about the address", () -> isReported("the address is not assigned to this machine"));
         assertTrue(NodeStatus.read(cluster.directoryOf(ALPHA)).starting());
 
         start.interrupt();

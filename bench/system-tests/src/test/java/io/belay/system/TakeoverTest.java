@@ -24,8 +24,8 @@ class TakeoverTest extends ArbitratedPair
     {
         coordinator.close();
         beta.crash();
-        Await.until("it is missed", () -> alpha.err().contains("no leader among coordinators c1;"), alpha::err);
-        Await.until("its status says so", () -> CommandRun.of("status", alpha.directory().toString()).out()
+        Await.until("the missing leader is logged", () -> alpha.err().contains("no leader among coordinators c1;"), alpha::err);
+        Await.until("the status shows the missing leader", () -> CommandRun.of("status", alpha.directory().toString()).out()
             .contains("coordinators c1: NO LEADER ANSWERS"), () -> alpha.status().coordinators());
         assertFalse(alpha.market(BTC).isOwner() && 1 == alpha.market(BTC).w(), () -> alpha.market(BTC).toString());
 

@@ -47,7 +47,7 @@ class UnclosedClientTest
             final Process program = Child.java(Forgetful.class.getName(), cluster.aeronDirectory()).inheritIO().start();
             try
             {
-                assertTrue(program.waitFor(30, TimeUnit.SECONDS), "it goes on for good");
+                assertTrue(program.waitFor(30, TimeUnit.SECONDS), "the program did not exit");
                 assertEquals(0, program.exitValue());
             }
             finally

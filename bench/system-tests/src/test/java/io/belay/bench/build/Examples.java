@@ -66,8 +66,8 @@ final class Examples
         }
 
         final Process again = startTrading("beta");
-        final String said = new String(again.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, again.waitFor(), said);
+        final String traderOutput = new String(again.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, again.waitFor(), traderOutput);
 
         final Process elsewhere = startTrading("beta", "others");
         final String refusal = new String(elsewhere.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -36,17 +36,17 @@ class LinksCommandTest
     @WholeBenchmark
     void shouldMeasureEveryGoalWithEncryptedLinks() throws Exception
     {
-        final StringWriter said = new StringWriter();
+        final StringWriter output = new StringWriter();
         final Path json = directory.resolve("links.json");
 
-        final int code = Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(
+        final int code = Belay.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output)).execute(
             "bench", "links", "--rounds", "1", "--warmup", "300ms", "--duration", "600ms",
             "--dir", directory.resolve("run").toString(), "--json", json.toString());
 
-        assertTrue(code <= 1, said::toString);
+        assertTrue(code <= 1, output::toString);
         final BenchFile found = BenchJson.readBench(json);
-        assertEquals(5, found.goals().size(), said::toString);
-        assertTrue(found.goals().get(2).value() > 0, said::toString); // On a busy machine, an open loop may end with requests
+        assertEquals(5, found.goals().size(), output::toString);
+        assertTrue(found.goals().get(2).value() > 0, output::toString); // On a busy machine, an open loop may end with requests
                                                                       // outstanding.
         assertEquals("sealed", found.settings().get(LinkGoals.ENCRYPTED).get("belay.link"));
         assertNull(found.settings().get(Goals.BELAY).get("belay.link"));

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(MachineLock.Shared.class)
 class FilesCommandTest
 {
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     @TempDir
     private Path directory;
 
     private int bench(final String options, final String... more)
     {
-        return Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(Stream.of(
+        return Belay.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output)).execute(Stream.of(
             Stream.of("bench", "files", "--dir", directory.resolve("run").toString()), Stream.of(options.split(" ", -1)),
             Stream.of(more)).flatMap((each) -> each).toArray(String[]::new));
     }
@@ -53,13 +53,13 @@ class FilesCommandTest
         final int code = bench("--quick --mib 2 --rate 256k --warmup 300ms --duration 600ms --files 20 --frames 1000",
             "--only", "pull,acks,many,rebuild,check", "--objects", "100", "--cold", cold.toString(), "--json", json.toString());
 
-        assertTrue(code <= 1, said::toString);
+        assertTrue(code <= 1, output::toString);
         final List<Goal> goals = BenchJson.readBench(json).goals();
-        assertEquals(7, goals.size(), said::toString);
+        assertEquals(7, goals.size(), output::toString);
         // In so short a window nothing may be uploaded, and then that round gives no ratio of acks. But the part must not fail.
-        assertFalse(said.toString().contains("not measured, acks:"), said::toString);
-        assertTrue(goals.get(0).value() > 0 && goals.get(3).isMet() && goals.get(4).value() > 0, said::toString);
-        assertTrue(goals.get(5).value() > 0 && goals.get(6).value() > 0, said::toString);
+        assertFalse(output.toString().contains("not measured, acks:"), output::toString);
+        assertTrue(goals.get(0).value() > 0 && goals.get(3).isMet() && goals.get(4).value() > 0, output::toString);
+        assertTrue(goals.get(5).value() > 0 && goals.get(6).value() > 0, output::toString);
         try (Stream<Path> left = Files.list(cold))
         {
             assertEquals(List.of(other), left.toList());
@@ -72,7 +72,7 @@ class FilesCommandTest
         for (final String options : List.of("--only push", "--rounds 0", "--heap-mib 1", "--rate fast", "--cold ftp://there",
             "--only add", "--objects 9", "--baseline absent"))
         {
-            assertEquals(2, bench(options), said::toString);
+            assertEquals(2, bench(options), output::toString);
         }
 
         assertTrue(Files.notExists(directory.resolve("run")));

@@ -32,14 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(MachineLock.Shared.class)
 class KvCommandTest
 {
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     @TempDir
     private Path directory;
 
     private int bench(final String options, final String... more)
     {
-        return Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said)).execute(Stream.of(
+        return Belay.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output)).execute(Stream.of(
             Stream.of("bench", "kv", "--dir", directory.resolve("run").toString()), Stream.of(options.split(" ", -1)),
             Stream.of(more)).flatMap((each) -> each).toArray(String[]::new));
     }
@@ -49,7 +49,7 @@ class KvCommandTest
         final Path json = directory.resolve("kv.json");
         final int code = bench("--quick --warmup 100ms --duration 1s --keys 250 --versions 2000 --only " + parts,
             "--json", json.toString());
-        assertTrue(code <= 1, said::toString);
+        assertTrue(code <= 1, output::toString);
 
         return BenchJson.readBench(json);
     }
@@ -60,7 +60,7 @@ class KvCommandTest
         for (final String options : List.of("--only gets", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
             "--turn 0s", "--rows 999", "--steady-duration 0s", "--move-keys 0", "--shards 24", "--shards 272"))
         {
-            assertEquals(2, bench(options), said::toString);
+            assertEquals(2, bench(options), output::toString);
         }
 
         assertTrue(Files.notExists(directory.resolve("run")));
@@ -83,8 +83,8 @@ class KvCommandTest
     {
         final BenchFile found = measure("put,scan,size");
 
-        assertFalse(said.toString().contains("not measured"), said::toString);
-        assertEquals(5, found.goals().stream().filter((goal) -> goal.value() > 0).count(), said::toString);
+        assertFalse(output.toString().contains("not measured"), output::toString);
+        assertEquals(5, found.goals().stream().filter((goal) -> goal.value() > 0).count(), output::toString);
         assertEquals(figure(found, "put.belay") / figure(found, "put.floor"), found.goals().get(0).value(), 1e-6);
         try (Stream<Path> left = Files.list(directory.resolve("run")))
         {
@@ -102,7 +102,7 @@ class KvCommandTest
         for (final String name : List.of(
             "rate.belay", "rate.floor", "txn.belay", "txn.expect", "txn.put", "txn.floor", "idle.belay", "idle.floor"))
         {
-            assertTrue(figure(found, name) > 0, said::toString);
+            assertTrue(figure(found, name) > 0, output::toString);
         }
     }
 
@@ -135,7 +135,7 @@ class KvCommandTest
         final BenchFile found = measure("steady --steady-duration 1s");
 
         assertMeasured(found, "steady.p50", "steady.history");
-        assertTrue(found.goals().get(0).isMet(), said::toString);
+        assertTrue(found.goals().get(0).isMet(), output::toString);
     }
 
     @Test
@@ -144,7 +144,7 @@ class KvCommandTest
     {
         final BenchFile found = measure("shards,cross,move,pairs,sampler,routing");
 
-        assertEquals(10, found.goals().stream().filter((goal) -> goal.value() > 0).count(), said::toString);
+        assertEquals(10, found.goals().stream().filter((goal) -> goal.value() > 0).count(), output::toString);
         assertMeasured(found, "cross.batch", "move.time", "move.pause.before");
     }
 
@@ -152,7 +152,7 @@ class KvCommandTest
     {
         for (final String name : names)
         {
-            assertTrue(figure(found, name) > 0, () -> name + " is missing: " + said);
+            assertTrue(figure(found, name) > 0, () -> name + " is missing: " + output);
         }
     }
 

@@ -44,7 +44,7 @@ class ChildCommandTest
 
             child.getOutputStream().close(); // What the kernel does when the parent dies.
 
-            assertTrue(child.waitFor(30, TimeUnit.SECONDS), "it lives on without a parent");
+            assertTrue(child.waitFor(30, TimeUnit.SECONDS), "the child has outlived its parent");
             assertEquals(143, child.exitValue());
             assertFalse(Files.exists(shared));
         }

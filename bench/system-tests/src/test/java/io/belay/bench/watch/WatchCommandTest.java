@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WatchCommandTest
 {
-    private final StringWriter said = new StringWriter();
+    private final StringWriter output = new StringWriter();
 
     @TempDir
     private Path directory;
@@ -41,7 +41,7 @@ class WatchCommandTest
     {
         for (final String options : List.of("--only page", "--rounds 0", "--markets 0", "--duration 0s"))
         {
-            assertEquals(2, bench(options), said::toString);
+            assertEquals(2, bench(options), output::toString);
         }
 
         assertTrue(Files.notExists(directory.resolve("run")));
@@ -53,11 +53,11 @@ class WatchCommandTest
     {
         final int code = bench("--quick --markets 3 --warmup 100ms --duration 300ms");
 
-        assertEquals(0, code, said::toString);
-        assertFalse(said.toString().contains("not measured"), said::toString);
+        assertEquals(0, code, output::toString);
+        assertFalse(output.toString().contains("not measured"), output::toString);
         final BenchFile found = BenchJson.readBench(directory.resolve("watch.json"));
         assertTrue(found.quick());
-        assertTrue(said.toString().contains("This was a quick run"), said::toString);
+        assertTrue(output.toString().contains("This was a quick run"), output::toString);
 
         assertEquals(
             List.of(Goals.BELAY, WatchGoals.SCRAPED),
@@ -79,7 +79,7 @@ class WatchCommandTest
                 figure(found, WatchGoals.SCRAPE, 0.05, 60_000),
                 figure(found, WatchGoals.MEMORY, 20, 1_000), // Any JVM needs that much, so a wrong unit falls outside.
                 figure(found, WatchGoals.ROW, 0.01, 120)},
-            found.goals().stream().mapToDouble(Goal::value).toArray(), 1e-6, said::toString);
+            found.goals().stream().mapToDouble(Goal::value).toArray(), 1e-6, output::toString);
     }
 
     private static Measurement measurement(final BenchFile found, final String system)
@@ -103,7 +103,7 @@ class WatchCommandTest
         final List<String> words = new ArrayList<>(List.of(("bench watch " + options).split(" ", -1)));
         words.addAll(List.of("--dir", directory.resolve("run").toString(), "--json", directory.resolve("watch.json").toString()));
 
-        return Belay.commandLine().setOut(new PrintWriter(said)).setErr(new PrintWriter(said))
+        return Belay.commandLine().setOut(new PrintWriter(output)).setErr(new PrintWriter(output))
             .execute(words.toArray(String[]::new));
     }
 }

@@ -246,7 +246,8 @@ class KvCommandTest
     @Test
     void shouldShowEachReplicaIncludingUnresponsiveOne()
     {
-        Await.until("both are well", () -> kv("status").out().matches("(?s).*alpha +owner.*beta +follows.*market limits.*"));
+        Await.until("both replicas are healthy",
+            () -> kv("status").out().matches("(?s).*alpha +owner.*beta +follows.*market limits.*"));
         await(0, "{\"copy\":\"beta\",\"state\":\"follows\",\"market\":\"limits\"", "status", "--json");
 
         cluster.stores().stop(BETA);

@@ -117,7 +117,7 @@ class ReadCommandTest
         final Path file = directory.resolve("position");
         final Thread run = new Thread(() -> read("--resume", file.toString()));
         run.start();
-        Await.until("its place", () -> Files.exists(file));
+        Await.until("the position is saved", () -> Files.exists(file));
         run.interrupt();
         run.join();
         append("between");
@@ -200,7 +200,7 @@ class ReadCommandTest
             final long pid = Long.parseLong(child.output().lines().filter((line) -> line.startsWith("pid ")).findFirst()
                 .orElseThrow().substring(4));
             assertEquals(143, child.terminate(), child::output);
-            Await.until("it is gone", () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
+            Await.until("the command has exited", () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
         }
     }
 

@@ -79,7 +79,7 @@ class StatusCommandTest
     private CommandRun awaitStatus(final Predicate<String> isShown, final String... more)
     {
         final CommandRun[] last = new CommandRun[1];
-        Await.until("all is shown", () ->
+        Await.until("the status matches", () ->
         {
             last[0] = status(ALPHA, more);
 
@@ -120,11 +120,11 @@ class StatusCommandTest
     {
         alpha = cluster.start(ALPHA);
         alpha.awaitState(BTC, "OPENING_STANDBY");
-        Await.until("it is said why", () -> status(ALPHA).out().contains("standby beta has not responded yet"));
+        Await.until("the status shows the reason", () -> status(ALPHA).out().contains("standby beta has not responded yet"));
         final CommandRun run = status(ALPHA);
         assertEquals(1, run.code(), run.err());
         assertTrue(run.out().contains("OPENING_STANDBY"), run::out);
-        Await.until("standard error says it, too", () -> !alpha.err().isEmpty());
+        Await.until("the reason is logged", () -> !alpha.err().isEmpty());
         assertEquals(1, alpha.err().lines().count(), alpha.err());
         assertFalse(run.out().contains("the node is healthy now"), run::out);
         assertTrue(run.out().contains("\nnotice 1 times") && run.out().contains("  errors 0\n"), run::out);
@@ -201,7 +201,7 @@ class StatusCommandTest
         final String position = lastPosition();
         alpha.close();
         // The node's process is this JVM, so only the release of its counters shows that it has stopped.
-        Await.until("the driver hears of it", () -> !alpha.status().alive());
+        Await.until("the driver has released the counters", () -> !alpha.status().alive());
         final CommandRun run = status(ALPHA);
         assertEquals(4, run.code());
         assertTrue(run.out().contains("NOT RUNNING"), run::out);

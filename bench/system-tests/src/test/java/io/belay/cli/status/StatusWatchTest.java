@@ -141,7 +141,7 @@ class StatusWatchTest
         beta.close();
         assertNotEquals(Market.TRY_LATER, client.market(BTC).append(frame, 0, frame.capacity()));
         Await.until("a frame waits for a second", () -> alpha.market(BTC).standbyLagNs() > 1_000_000_000L);
-        Await.until("its second is over", () -> 0 == alpha.market(BTC).ackP50Ns());
+        Await.until("the latency is reset", () -> 0 == alpha.market(BTC).ackP50Ns());
         Await.until("the standby is missed", () -> !alpha.market(BTC).isLagKnown());
         final CommandRun json = watch(ALPHA, "--count", "1", "--format", "json", "--market", BTC);
         assertEquals(1, json.code(), json::toString);
@@ -202,7 +202,7 @@ class StatusWatchTest
             return alpha.market(BTC).ackP50Ns() > 0;
         });
         assertTrue(client.operator().handOver(BTC, BETA, TIMEOUT_NS).isDone());
-        Await.until("its last second as the owner is over", () -> 0 == alpha.market(BTC).ackP50Ns());
+        Await.until("the former owner's latency is reset", () -> 0 == alpha.market(BTC).ackP50Ns());
 
         assertTrue(client.operator().promote(BTC, false, TIMEOUT_NS).isDone());
         Await.until("a second of the new ownership is shown", () ->
@@ -293,14 +293,14 @@ class StatusWatchTest
         try (Child watch = Child.belay(
             "status", cluster.directoryOf(ALPHA).toString(), "--watch", "--interval", "20ms", "--format", "json"))
         {
-            Await.until("it is seen", () -> watch.output().contains("\"alive\":true"), watch::output);
+            Await.until("the node is shown as alive", () -> watch.output().contains("\"alive\":true"), watch::output);
             alpha.close();
-            Await.until("it is missed", () -> watch.output().contains("\"alive\":false"), watch::output);
+            Await.until("the node is shown as down", () -> watch.output().contains("\"alive\":false"), watch::output);
             final int before = watch.output().length();
             alpha = cluster.start(ALPHA);
             alpha.awaitLive(BTC);
             append(cluster.connect(ALPHA), BTC, 3);
-            Await.until("it is seen again, with rates",
+            Await.until("the node is shown again, with rates",
                 () -> Pattern.compile("\"alive\":true.*\"acks\":3,.*\"seconds\":0\\.")
                     .matcher(watch.output().substring(before)).find(), watch::output);
             assertTrue(watch.isAlive());
