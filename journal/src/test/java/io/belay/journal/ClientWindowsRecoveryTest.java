@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.belay.journal.cycle.ClientsFile;
@@ -21,11 +22,12 @@ import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
+import io.belay.wire.TestLevel;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The deduplication tables across restarts, sealing and retention. */
 @Tag("slow")
@@ -338,12 +340,17 @@ class ClientWindowsRecoveryTest
         }
     }
 
+    static LongStream seeds()
+    {
+        return TestLevel.seeds(31, 1, 2, 4);
+    }
+
     /**
      * Two replicas have the same live history, but one also has superseded tails. After every restart, with or without their
      * table files, both must agree with the model.
      */
     @ParameterizedTest
-    @ValueSource(longs = {31, 32, 33, 34})
+    @MethodSource("seeds")
     void shouldDeduplicateIdenticallyOnTwoReplicasAcrossRestartsSealingAndRetention(final long seed) throws Exception
     {
         final SplittableRandom random = new SplittableRandom(seed);

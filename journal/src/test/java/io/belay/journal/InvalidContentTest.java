@@ -23,6 +23,7 @@ import io.belay.sbe.journal.CycleSummaryEncoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,17 +36,23 @@ class InvalidContentTest
 {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 
+    private static FuzzImage image;
+
     @TempDir
     private Path directory;
-    private FuzzImage image;
     private Path root;
     private List<Path> files;
 
-    @BeforeEach
-    void write() throws IOException
+    @BeforeAll
+    static void writeImage(@TempDir final Path shared) throws IOException
     {
-        image = FuzzImage.write(directory, WriteMode.QUEUE, false, true);
-        root = image.root();
+        image = FuzzImage.write(shared, WriteMode.QUEUE, false, true);
+    }
+
+    @BeforeEach
+    void copyImage() throws IOException
+    {
+        root = image.copy(directory.resolve("image"));
         files = new JournalPaths(root).cycleFiles();
     }
 

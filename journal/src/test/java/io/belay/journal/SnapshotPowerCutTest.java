@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.belay.wire.TestLevel;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ class SnapshotPowerCutTest
     private static final long MARKET_ID = SnapshotRig.MARKET_ID;
     private static final byte[] FIRST = SnapshotRig.random(1, 30_000);
     private static final byte[] SECOND = SnapshotRig.random(2, 9 << 20); // More than is written between two fsyncs.
-    private static final int CUTS_PER_FSYNC = 4;
+    private static final int CUTS_PER_FSYNC = TestLevel.count(2, 2, 4);
 
     @TempDir
     private Path directory;

@@ -38,6 +38,7 @@ class RandomWorldsTest
     private static final List<String> RUNNER_EVENTS = List.of(
         "takeover", "start from a snapshot", "stopped by a newer version", "output deduplicated", "reply repeated",
         "reply to a primary NOT_PRIMARY", "gateway ended as REPLACED");
+    private static final String SLOW_MIXES = "FILES|SHARDS.*|RUNNER_.*";
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
     /** The results of the first seed, which several tests need. */
     private static final Map<Mix, Result> FIRST_RESULTS = new EnumMap<>(Mix.class);
@@ -47,8 +48,21 @@ class RandomWorldsTest
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = SLOW_MIXES)
     void shouldSatisfyAllInvariants(final Mix mix)
+    {
+        check(mix);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = SLOW_MIXES)
+    @Tag("slow")
+    void shouldSatisfyAllInvariantsInSlowMixes(final Mix mix)
+    {
+        check(mix);
+    }
+
+    private static void check(final Mix mix)
     {
         final boolean checksCoverage = SEED_COUNT > 1;
         final int minimum = mix.hasStore() && checksCoverage ? LEASE_SHARE_SEEDS_MIN : 1;
@@ -78,6 +92,7 @@ class RandomWorldsTest
 
     /** Otherwise the worlds would check only a state machine that never fails over or restarts. */
     @Test
+    @Tag("slow")
     void shouldExerciseTheRunner()
     {
         final Map<String, Long> events = new TreeMap<>();
