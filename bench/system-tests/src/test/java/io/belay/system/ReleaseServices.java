@@ -6,6 +6,8 @@ import static io.belay.fixture.Cluster.BTC;
 import static io.belay.fixture.Cluster.STORE;
 import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.belay.fixture.Child;
@@ -36,6 +40,7 @@ final class ReleaseServices
         Map.of("rates/eur rates.csv", "1.08", "rates/empty", "", "rates/2026/ticks", "1.0825\n".repeat(300_000));
     static final String REMOVED_FILE = "rates/withdrawn";
     static final long SNAPSHOT_TXID = 20;
+    private static final Pattern EXPIRY = Pattern.compile("/([1-9]\\d*)(?= |$)");
 
     private ReleaseServices()
     {
@@ -61,6 +66,18 @@ final class ReleaseServices
         return view.scan(Range.all()).stream()
             .map((item) -> item.keyText() + "=" + item.text() + "@" + item.timestamp() + "/" + item.expiry())
             .collect(Collectors.joining(" "));
+    }
+
+    /** Compares two results of {@link #content} in format 4, where a TTL is a minimum and a restart can postpone an expiry. */
+    static void assertSameContent(final String recorded, final String actual)
+    {
+        assertEquals(EXPIRY.matcher(recorded).replaceAll("/expires"), EXPIRY.matcher(actual).replaceAll("/expires"));
+        final Matcher before = EXPIRY.matcher(recorded);
+        final Matcher after = EXPIRY.matcher(actual);
+        while (before.find() && after.find())
+        {
+            assertTrue(Long.parseLong(after.group(1)) >= Long.parseLong(before.group(1)), recorded + " became " + actual);
+        }
     }
 
     /** Waits until the cold tier has a market up to a txid. */

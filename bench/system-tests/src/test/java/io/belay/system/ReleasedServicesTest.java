@@ -67,7 +67,15 @@ class ReleasedServicesTest
             for (final String line : release.lines("store.txt"))
             {
                 final String[] version = line.split(" ", 2);
-                assertEquals(version[1], ReleaseServices.content(store.at(Long.parseLong(version[0]))));
+                final String content = ReleaseServices.content(store.at(Long.parseLong(version[0])));
+                if (release.isAtLeast(Release.FOURTH))
+                {
+                    ReleaseServices.assertSameContent(version[1], content);
+                }
+                else
+                {
+                    assertEquals(version[1], content);
+                }
             }
 
             cluster.stores().serve(ALPHA);

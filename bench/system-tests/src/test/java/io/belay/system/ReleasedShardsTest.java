@@ -95,7 +95,8 @@ class ReleasedShardsTest
         assertEquals(List.of(STORE, THIRD, SECOND, THIRD, STORE), Stream.of("anna", "book/BTC/1", "ida", "paul", "trade/1")
             .map((key) -> shards.map().shardOf(bytes(key))).toList(), cluster::log);
         assertEquals("[anna=100, ida=70, karl=100, paul=130]", ACCOUNTS.stream().map(store::get).toList().toString());
-        assertEquals(release.lines("shards.txt"), ReleaseShards.otherKeys(store));
+        ReleaseServices.assertSameContent(
+            String.join(" ", release.lines("shards.txt")), String.join(" ", ReleaseShards.otherKeys(store)));
         Await.until("no lock is left", () -> shards.locks(SECOND).isEmpty() && shards.locks(THIRD).isEmpty());
         assertEquals(List.of(), shards.check());
 
