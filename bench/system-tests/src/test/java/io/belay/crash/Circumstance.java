@@ -109,9 +109,16 @@ enum Circumstance
         @Override
         void apply(final TradingWorkload workload, final Service target)
         {
+            final long dropped = workload.host.droppedPackets();
             workload.host.stallNameService();
             killAndStart(target);
             workload.services.runFor(DURATION_MS);
+            if (List.of(Component.NODE.serviceName, Component.COORDINATOR.serviceName).contains(target.name()))
+            {
+                // Only these are configured with host names. On a busy machine, their first lookup may come late.
+                workload.services.await("no name is looked up", () -> workload.host.droppedPackets() > dropped);
+            }
+
             workload.host.heal();
         }
     },
@@ -199,6 +206,11 @@ enum Circumstance
     /** Returns the targets of this run. For a fault of the whole host, that is a single null. */
     List<Component> targets()
     {
+        if (!IS_SOAK && STARTED_TOGETHER == this)
+        {
+            return List.of(); // ONLY_DOCUMENTED_PORTS begins with this fault.
+        }
+
         if (!IS_SOAK || null == usualTarget)
         {
             return Collections.singletonList(usualTarget);

@@ -71,9 +71,13 @@ class CircumstancesTest
                 workload = new TradingWorkload(cluster);
             }
 
-            workload.awaitHealthy();
             apply(circumstance, target, test.getDisplayName());
             workload.awaitHealthy();
+            if (Component.COORDINATOR == target)
+            {
+                cluster.services().awaitCoordinators(); // Appends at W=2 do not show whether it has recovered.
+            }
+
             workload.assertNothingIsLost();
         }
         catch (final IOException | RuntimeException | AssertionError ex)

@@ -125,8 +125,7 @@ class ThreeMachinesTest
     {
         services.await("a process is not ready", () -> !trader.isAlive() || services.areAllReady());
         awaitAppends(2);
-        services.await("a coordinator does not participate",
-            () -> 0 == services.runAt(ALPHA, "cluster", "members", "--config", services.configFile(ALPHA).toString()));
+        services.awaitCoordinators();
     }
 
     private void awaitAppends(final int w)

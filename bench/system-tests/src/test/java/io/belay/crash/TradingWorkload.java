@@ -75,6 +75,8 @@ final class TradingWorkload
             "--seed", Integer.toString(starts), "--first-number", Long.toString((1L + starts) << Integer.SIZE)));
         faults = new SystemCallFaults(cluster);
         services.startAll();
+        awaitHealthy();
+        services.awaitCoordinators();
     }
 
     private void addReader(final String name, final String source, final ReaderOutput output)
