@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Afterwards everything must recover without an operator. {@code -Dbelay.test.circumstances=PAUSED,FULL_DISK} selects some.
  */
 @Tag("slow")
-@ExtendWith(MachineLock.Shared.class)
+@ExtendWith(MachineLock.SharedByClass.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class CircumstancesTest

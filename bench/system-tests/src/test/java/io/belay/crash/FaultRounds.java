@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Runs the crash harness until each kind of fault has been injected once. {@code -Dbelay.test.rounds=N} sets the number of rounds
@@ -26,13 +27,14 @@ final class FaultRounds
     {
         final Settings settings = new Settings(
             ROUNDS, FAULTS_PER_ROUND_MAX, Long.MAX_VALUE, SEED, kinds, directory.resolve("run"), null, false, false);
+        final Consumer<String> screen = System.out::println;
         final Tally tally;
-        try (CrashRun run = new CrashRun(settings, System.out::println))
+        try (CrashRun run = new CrashRun(settings, screen))
         {
             tally = run.run();
         }
 
-        tally.table().forEach(System.out::println);
+        tally.table().forEach(screen);
         assertTrue(tally.isClean(), () -> "seed " + SEED + System.lineSeparator() + tally.violations());
         assertTrue(tally.durable() > 0);
         requireAllInjected(settings, tally);

@@ -6,7 +6,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.belay.fixture.ClassArchive;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -33,6 +35,24 @@ public abstract class MachineLock implements BeforeEachCallback, AfterEachCallba
         public Shared()
         {
             super(true);
+        }
+    }
+
+    /** Like {@link Shared}, for a class whose processes keep running between its tests. */
+    public static final class SharedByClass implements BeforeAllCallback, AfterAllCallback
+    {
+        private final Shared lock = new Shared();
+
+        @Override
+        public void beforeAll(final ExtensionContext context) throws IOException
+        {
+            lock.beforeEach(context);
+        }
+
+        @Override
+        public void afterAll(final ExtensionContext context)
+        {
+            lock.afterEach(context);
         }
     }
 
