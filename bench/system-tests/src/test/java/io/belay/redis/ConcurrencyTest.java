@@ -3,7 +3,6 @@ package io.belay.redis;
 import static io.belay.fixture.StoreCalls.bytes;
 import static io.belay.fixture.StoreCalls.change;
 import static io.belay.redis.Gateways.SHARDED;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.belay.kv.BelayStore;
 import io.belay.redis.command.RedisStatistic;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 
 /** Clients of two gateways at once. The keys "a", "m" and "x" are in different shards. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ConcurrencyTest
 {
     @RegisterExtension

@@ -25,6 +25,7 @@ import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,7 @@ class ShardedStoreTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRejectKeysOfUnknownPartitions()
     {
         store.put("orders/old", "1");
@@ -126,6 +128,7 @@ class ShardedStoreTest
     }
 
     @Test
+    @Tag("slow")
     void shouldExpireDeleteAndCompactInEveryShard()
     {
         change((planner) -> planner.split(bytes("k/m"), "second"));
@@ -148,6 +151,7 @@ class ShardedStoreTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRestoreALaterShardFromItsSnapshotAndEndAllThreadsWithTheProcess() throws InterruptedException
     {
         cluster.with("belay.kv." + STORE + ".snapshot.interval", "1s");
@@ -179,6 +183,7 @@ class ShardedStoreTest
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheTotalAndTheOrderOfWritesWhileRangesMove() throws Exception
     {
         final List<String> accounts = List.of("a", "h", "p", "w");
