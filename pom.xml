@@ -244,6 +244,10 @@
             <artifactId>aeron-driver</artifactId>
           </exclusion>
           <exclusion>
+            <groupId>io.aeron</groupId>
+            <artifactId>aeron-cluster</artifactId>
+          </exclusion>
+          <exclusion>
             <groupId>org.agrona</groupId>
             <artifactId>agrona</artifactId>
           </exclusion>
@@ -268,6 +272,11 @@
       <dependency>
         <groupId>io.aeron</groupId>
         <artifactId>aeron-driver</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-cluster</artifactId>
         <version>${aeron.version}</version>
       </dependency>
       <dependency>

@@ -22,7 +22,7 @@
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
-          <artifactId>aeron-driver</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
           <groupId>org.agrona</groupId>
@@ -36,7 +36,7 @@
       <exclusions>
         <exclusion>
           <groupId>io.aeron</groupId>
-          <artifactId>aeron-driver</artifactId>
+          <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
           <groupId>org.agrona</groupId>

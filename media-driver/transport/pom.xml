@@ -28,6 +28,12 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-driver</artifactId>
     </dependency>
+    <!-- Not used here. Applications of 0.2.0 got Aeron Cluster and Archive through this POM, as parts of aeron-all.
+         That jar would hide its copy of Agrona from Maven. -->
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-cluster</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
