@@ -172,7 +172,7 @@ final class DemoLinks
         while (readCount < count && System.nanoTime() - lastNs < TIMEOUT_NS)
         {
             final int frames = reader.await(
-                (frame) -> books.apply(frame.marketId(), event.wrap(frame.buffer(), frame.offset())),
+                (frame) -> books.apply(frame.marketId(), event.wrap(frame.payload(), 0)),
                 (int)Math.min(BATCH, count - readCount), WAIT_NS);
             readCount += frames;
             lastNs = frames > 0 ? System.nanoTime() : lastNs;

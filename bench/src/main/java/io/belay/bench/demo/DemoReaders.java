@@ -81,7 +81,7 @@ final class DemoReaders implements AutoCloseable
             }
 
             txids.put(frame.market(), frame.txid());
-            books.apply(frame.marketId(), event.wrap(frame.buffer(), frame.offset()));
+            books.apply(frame.marketId(), event.wrap(frame.payload(), 0));
             count.incrementAndGet();
         }
     }

@@ -268,7 +268,7 @@ final class EngineDemo extends Demo
         read(TRADES, (frame) ->
         {
             final byte[] bytes = new byte[frame.length()];
-            frame.buffer().getBytes(frame.offset(), bytes);
+            frame.payload().getBytes(0, bytes);
             trades.add(Trade.decode(bytes));
         }, () -> trades.size() >= expectedCount);
 

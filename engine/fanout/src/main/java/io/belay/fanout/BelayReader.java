@@ -40,7 +40,7 @@ import org.agrona.CloseHelper;
  * try (BelayReader reader = BelayReader.connect(context))
  * {
  *     FrameHandler handler = (frame) -> System.out.println(
- *         frame.txid() + " " + frame.buffer().getStringWithoutLengthUtf8(frame.offset(), frame.length()));
+ *         frame.txid() + " " + frame.payload().getStringWithoutLengthUtf8(0, frame.length()));
  *     while (reader.isOpen())
  *     {
  *         if (reader.await(handler, 100, TimeUnit.SECONDS.toNanos(1)) > 0)

@@ -14,14 +14,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * {@link FrameHandler#onFrame}, and must not be modified. Not thread-safe. To keep the payload, copy it:
  * <pre>{@code
  * byte[] payload = new byte[frame.length()];
- * frame.buffer().getBytes(frame.offset(), payload);
+ * frame.payload().getBytes(0, payload);
  * }</pre>
  */
 @PublicApi
 public final class CommittedFrame
 {
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
-    private final UnsafeBuffer unexpanded = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
     /** Contains the entry, or its batch, at {@link #prefixOffset}. */
     private DirectBuffer source;
     private int prefixOffset;
@@ -92,7 +92,7 @@ public final class CommittedFrame
 
     /**
      * Returns the complete journal entry, including its header; {@link Entry} decodes it. Most applications need only
-     * {@link #buffer()}.
+     * {@link #payload()}, which is faster: the entry of a frame that was stored in a batch must be built first.
      *
      * @return a buffer that contains the entry from index 0 to its capacity, valid only during the handler's call.
      */
@@ -195,20 +195,25 @@ public final class CommittedFrame
     }
 
     /**
-     * Returns the buffer that contains the appended bytes. Read only the {@link #length()} bytes that start at {@link #offset()}.
+     * Returns the appended bytes without copying them.
+     *
+     * @return a buffer that contains them from index 0 to its capacity, valid only during the handler's call.
+     */
+    public DirectBuffer payload()
+    {
+        payload.wrap(source, null == batch ? prefixOffset + Entry.FRAME_BYTES_OFFSET : batch.payloadOffset(), length());
+
+        return payload;
+    }
+
+    /**
+     * Returns the same buffer as {@link #entry()}. The {@link #length()} appended bytes start at {@link #offset()}.
      *
      * @return the buffer, valid only during the handler's call.
      */
     public DirectBuffer buffer()
     {
-        if (null == batch)
-        {
-            return entry();
-        }
-
-        unexpanded.wrap(source, batch.payloadOffset() - Entry.FRAME_BYTES_OFFSET, entryLength);
-
-        return unexpanded;
+        return entry();
     }
 
     /**

@@ -38,6 +38,9 @@ class StoredBatchReadTest
                 assertTrue(frame.position() <= committed);
                 assertEquals(77, frame.clientId());
                 assertEquals(500 + frame.txid(), frame.clientSequence());
+                assertEquals(hex(frame.entry(), 0, frame.offset()), hex(frame.buffer(), 0, frame.offset()), "the header");
+                assertEquals(
+                    hex(frame.buffer(), frame.offset(), frame.length()), hex(frame.payload(), 0, frame.payload().capacity()));
                 seen.add(List.of(frame.marketId(), frame.epoch(), frame.position(), frame.txid(), frame.lastTxid(), frame.hlc(),
                     frame.clientId(), frame.clientSequence(),
                     hex(frame.buffer(), frame.offset(), frame.length()), hex(frame.entry(), 0, frame.entry().capacity())));

@@ -121,11 +121,10 @@ final class FrameApplier
                 "between. Start the replica from a newer snapshot");
         }
 
-        final DirectBuffer buffer = frame.buffer();
-        final int offset = frame.offset();
-        final boolean isOurs = Defect.NONE == MessageGuard.check(buffer, offset, frame.length()) &&
-            RunnerTermDecoder.SCHEMA_ID == Entry.schemaId(buffer, offset);
-        final int template = isOurs ? Entry.templateId(buffer, offset) : 0;
+        final DirectBuffer buffer = frame.payload();
+        final boolean isOurs = Defect.NONE == MessageGuard.check(buffer, 0, frame.length()) &&
+            RunnerTermDecoder.SCHEMA_ID == Entry.schemaId(buffer, 0);
+        final int template = isOurs ? Entry.templateId(buffer, 0) : 0;
         final RunnerTermDecoder term = RunnerTermDecoder.TEMPLATE_ID == template ? validTerm(frame) : null;
         state.epoch = frame.epoch();
         state.position = frame.position();
@@ -139,14 +138,14 @@ final class FrameApplier
         fireTimers();
         switch (template)
         {
-            case RunnerCommandDecoder.TEMPLATE_ID -> onCommand(commandDecoder.wrapAndApplyHeader(buffer, offset, header));
-            case RunnerTickDecoder.TEMPLATE_ID -> onTick(tick.wrapAndApplyHeader(buffer, offset, header));
+            case RunnerCommandDecoder.TEMPLATE_ID -> onCommand(commandDecoder.wrapAndApplyHeader(buffer, 0, header));
+            case RunnerTickDecoder.TEMPLATE_ID -> onTick(tick.wrapAndApplyHeader(buffer, 0, header));
             case RunnerTermDecoder.TEMPLATE_ID -> onTerm(term);
-            case RunnerOpenDecoder.TEMPLATE_ID -> onOpen(new RunnerOpenDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case RunnerOpenDecoder.TEMPLATE_ID -> onOpen(new RunnerOpenDecoder().wrapAndApplyHeader(buffer, 0, header));
             case RunnerCloseDecoder.TEMPLATE_ID ->
-                state.gateways.close(new RunnerCloseDecoder().wrapAndApplyHeader(buffer, offset, header).session());
+                state.gateways.close(new RunnerCloseDecoder().wrapAndApplyHeader(buffer, 0, header).session());
             case RunnerSnapshotDecoder.TEMPLATE_ID ->
-                onSnapshot(new RunnerSnapshotDecoder().wrapAndApplyHeader(buffer, offset, header));
+                onSnapshot(new RunnerSnapshotDecoder().wrapAndApplyHeader(buffer, 0, header));
             default -> state.foreignFrameCount++;
         }
     }
@@ -154,7 +153,7 @@ final class FrameApplier
     /** Returns null if the frame is a duplicate, is outdated, or was numbered by another node than its sender's. */
     private RunnerTermDecoder validTerm(final CommittedFrame frame)
     {
-        final RunnerTermDecoder term = new RunnerTermDecoder().wrapAndApplyHeader(frame.buffer(), frame.offset(), header);
+        final RunnerTermDecoder term = new RunnerTermDecoder().wrapAndApplyHeader(frame.payload(), 0, header);
         if (term.previousTerm() != state.term || term.nodeId() != Epoch.nodeId(frame.epoch()) ||
             term.applicationVersion() < Math.max(1, state.version))
         {

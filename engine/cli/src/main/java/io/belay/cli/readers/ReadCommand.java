@@ -282,7 +282,7 @@ public final class ReadCommand implements Callable<Integer>
         line.epoch("epoch", frame.epoch());
         line.number("position", frame.position());
         line.unsigned("hlc", frame.hlc());
-        payload.print(line, "bytes", frame.buffer(), frame.offset(), frame.length());
+        payload.print(line, "bytes", frame.payload(), 0, frame.length());
         out.println(line.take());
     }
 }

@@ -21,7 +21,7 @@ final class StreamEntry
         txid = frame.txid();
         id = frame.hlc();
         data = new byte[frame.length()];
-        frame.buffer().getBytes(frame.offset(), data);
+        frame.payload().getBytes(0, data);
     }
 
     /** Returns the memory that the entry uses, also as part of a reply. */

@@ -90,7 +90,7 @@ public final class Applier
      */
     public void apply(final CommittedFrame frame)
     {
-        apply(frame.epoch(), frame.position(), frame.txid(), frame.hlc(), frame.buffer(), frame.offset(), frame.length());
+        apply(frame.epoch(), frame.position(), frame.txid(), frame.hlc(), frame.payload(), 0, frame.length());
     }
 
     /** Applies the next frame, for callers that have no {@link CommittedFrame}. */
