@@ -106,13 +106,16 @@ class PublishedFilesTest
         expect(6, "no such file or directory",
             cluster.files().command(ALPHA, "add", source.resolve("empty"), directory.resolve("none")));
         expect(2, "other machines cannot download", cluster.files().command(ALPHA, "add", source, "-Dbelay.node.alpha.files="));
-        expect(2, "differs only by case", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));
         expect(2, "contains no files",
             cluster.files().command(ALPHA, "add", source, Files.createDirectory(directory.resolve("unmounted"))));
         expect(2, "belay.files.pull.workers", cluster.files().command(ALPHA, "list", "-Dbelay.files.pull.workers=0"));
         Files.createSymbolicLink(source.resolve("link"), cluster.file(ALPHA));
         expect(6, "is a symbolic link", cluster.files().command(ALPHA, "add", source, "--as", "again"));
         expect(0, "files=3 missing=0", cluster.files().command(ALPHA, "pull"));
+
+        // A directory that differs only by case causes a warning, because scripts for 0.2.0 publish such names.
+        expect(0, "differs only by case", cluster.files().command(ALPHA, "add", source.resolve("empty"), "--as", "Rates/other"));
+        expect(0, "files=4 missing=0", cluster.files().command(ALPHA, "pull"));
     }
 
     @Test

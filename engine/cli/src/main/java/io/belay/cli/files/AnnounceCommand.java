@@ -198,7 +198,11 @@ abstract class AnnounceCommand extends FilesAction
             for (final String name : names)
             {
                 check(manifest, new Announcement(name, 0, Sha256.OF_NOTHING, "", false, 0));
-                refuseIf(name, spellings.add(name));
+                final String conflict = spellings.add(name);
+                if (null != conflict)
+                {
+                    warn(spec.commandLine().getErr(), TerminalText.of("WARNING '" + name + "' " + conflict));
+                }
             }
         }
 

@@ -10,8 +10,8 @@ import java.util.Set;
 /**
  * Detects a new file or directory name that differs from a known one only by case or by Unicode normalization.
  * <p>
- * Only {@code files add} applies this rule. The {@link Manifest} must not: every version has to derive the same files from the
- * same announcements, and earlier versions accepted such names.
+ * {@code files add} warns about such names. The {@link Manifest} must not reject them: every version has to derive the same files
+ * from the same announcements.
  */
 public final class NameConflictDetector
 {
