@@ -309,10 +309,12 @@ groups:
           runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#appends-are-refused"
       # A reader that has moved leaves a stale record on its previous machine. If a reader was running when its exporter went
       # down, only BelayMetricsDown fires during the first hour. The reader of a state machine's replica has the replica's alerts.
+      # last_over_time keeps the labels node and instance of a reader whose series a driver restart has erased.
       - alert: BelayReaderBehind
         expr: |-
-          (max by (job, reader) (belay_reader_lag_seconds > 60 and belay_reader_up == 1)
-          or max by (job, reader) (belay_expected_reader or belay_reader_up)
+          (belay_reader_lag_seconds > 60 and belay_reader_up == 1
+          or (last_over_time(belay_reader_up[1d]) or on (job, reader) max by (job, reader) (belay_expected_reader))
+            and on (job, reader) (belay_expected_reader or belay_reader_up)
             unless on (job, reader) belay_reader_up == 1
             unless on (job, reader) (last_over_time(belay_reader_up[1h]) == 1 and on (job, instance) up == 0)
           ) unless on (job, reader) label_replace(belay_runner_up, "reader", "$1", "replica", "(.+)")

@@ -602,6 +602,9 @@ tests:
       - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
         eval_time: 13m
         exp_samples: [{ value: 1 }]
+      - expr: count by (node, instance) (ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{ labels: '{node="alpha",instance="a"}', value: 1 }]
   - name: A reader has moved to the other machine
     interval: 1m
     input_series:
@@ -625,6 +628,9 @@ tests:
       - expr: count(ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{ value: 1 }]
+      - expr: count by (node, instance) (ALERTS{alertname="BelayReaderBehind",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{node="alpha",instance="a"}', value: 1 }]
   - name: A configured reader has never started
     interval: 1m
     input_series:
