@@ -128,7 +128,7 @@ final class ColdDemo extends FilesDemo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         screen.step("flow", text("%s, %d market%s, evenly at %,.0f/s", null == config.orders() ? config.flowText() :
             "events from " + config.orders(), config.markets().size(), 1 == config.markets().size() ? "" : "s", config.rate()));
@@ -166,7 +166,9 @@ final class ColdDemo extends FilesDemo
         screen.step("try", "belay rebuild " + quoted(directories.out().resolve("rebuilt").toString()) + " --from " +
             quoted(location) + "  # the cold tier is kept as the lost site left it");
 
-        return isPassed ? ExitCodes.OK : loss.isMissingRequired() || !isNothingLost ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
+        return Verdict.ofChecks(
+            isPassed ? ExitCodes.OK : loss.isMissingRequired() || !isNothingLost ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION,
+            "the markets were rebuilt from the cold tier, and only the last seconds were at risk");
     }
 
     /** Quotes an argument for a shell, if necessary. */

@@ -15,7 +15,6 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.OutputFile;
-import io.belay.support.process.OutputPipeMonitor;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
@@ -51,8 +50,8 @@ abstract class Demo implements AutoCloseable
         processes = cluster.processes();
     }
 
-    /** Runs the demo and its checks, and returns the exit status. */
-    abstract int run() throws RunException, IOException, InterruptedException;
+    /** Runs the demo and its checks. */
+    abstract Verdict run() throws RunException, IOException, InterruptedException;
 
     static String text(final String format, final Object... values)
     {
@@ -142,17 +141,6 @@ abstract class Demo implements AutoCloseable
     final String summary()
     {
         return summary;
-    }
-
-    /** Reports how far the demo got, and closes it. Called on another thread after Ctrl-C. */
-    final void interrupt()
-    {
-        if (!OutputPipeMonitor.isClosed())
-        {
-            screen.notice("belay demo: interrupted " + progress());
-        }
-
-        close();
     }
 
     /** Completes the sentence "interrupted ...". Called on another thread. */

@@ -2,6 +2,7 @@ package io.belay.bench.demo;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -20,7 +21,9 @@ import io.belay.cli.common.SubCommand;
 import io.belay.cli.journal.output.Format;
 import io.belay.driver.DriverProfile;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.process.ShutdownHook;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -37,7 +40,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = "Starts a media driver, an owner, a standby and a sample trading process, sends order events " +
-        "through them, and verifies that both journals contain exactly the acknowledged events.",
+        "through them, and verifies that both journals contain exactly the acknowledged events. The last line, " +
+        "'verdict', says whether the demo succeeded.",
     footerHeading = "%nExit status:%n",
     footer = {
         "  0    all checks passed",
@@ -67,8 +71,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final List<String> WITH_ENGINE = List.of("--orders", "--rate", "--seed", "--out", "--keep", "--format");
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Reads the order events from a LOBSTER message file (CSV; " +
-        "spreadsheet exports are accepted). The file is repeated with new order ids as often as needed. Default: synthetic " +
-        "events.")
+        "spreadsheet exports are accepted). The file is repeated with new order ids, or cut short, to reach --count. " +
+        "Default: synthetic events.")
     private Path orders;
 
     @Option(names = "--count", paramLabel = "N", defaultValue = "100000", converter = Quantity.class,
@@ -142,11 +146,14 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private boolean engine;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
-        description = "Output format. With json, only the summary is written to standard output. Default: ${DEFAULT-VALUE}.")
+        description = "Output format. With json, only the summary is written to standard output, and the verdict to standard " +
+            "error. Default: ${DEFAULT-VALUE}.")
     private Format format;
 
     @Spec
     private CommandSpec spec;
+
+    private volatile Demo running;
 
     @Override
     public HelpGroup helpGroup()
@@ -155,48 +162,63 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException
+    public Integer call() throws Exception
     {
         final PrintWriter out = spec.commandLine().getOut();
         final PrintWriter err = spec.commandLine().getErr();
         final DemoConsole screen = new DemoConsole(out, err, System.getenv(), Format.JSON == format, DemoConsole.isTerminal(1),
             DemoConsole.isTerminal(2));
+        Verdict verdict;
         try
         {
-            return run(config(), screen, out);
+            verdict = run(screen);
+        }
+        catch (final ParameterException ex)
+        {
+            throw ex; // No demo was selected, so the usage message ends the output, as for every command.
         }
         catch (final RunException ex)
         {
             screen.notice("belay demo: " + ex.getMessage());
-
-            return ex.exitCode();
+            verdict = Verdict.ofError(ex.exitCode());
         }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            verdict = Verdict.ofInterrupt();
+        }
+        catch (final IOException | RuntimeException | Error ex)
+        {
+            // The common handler is called here, because its message must precede the verdict.
+            screen.clearBar();
+            final CommandLine command = spec.commandLine();
+            verdict = Verdict.ofError(command.getExecutionExceptionHandler().handleExecutionException(
+                ex instanceof Exception failure ? failure : new IllegalStateException(ex), command, command.getParseResult()));
+        }
+
+        screen.finish(verdict);
+
+        return verdict.exitCode();
     }
 
-    private int run(final DemoConfig config, final DemoConsole screen, final PrintWriter stdout)
-        throws RunException, IOException, InterruptedException
+    private Verdict run(final DemoConsole screen) throws RunException, IOException, InterruptedException
     {
-        screen.line(String.format(Locale.ROOT,
-            "%s  java %s  %d CPUs, profile %s. Timings are only indicative; use 'belay bench' to measure",
-            spec.root().version()[0], System.getProperty("java.version"), Runtime.getRuntime().availableProcessors(),
-            DriverProfile.ofMachine()));
-        final Demo run = demo(config, screen);
-        final ShutdownHook onInterrupt = new ShutdownHook("demo-cleanup", run::interrupt);
+        final ShutdownHook onInterrupt = new ShutdownHook("demo-cleanup", () -> interrupt(screen));
         onInterrupt.register();
-        try
+        try (Demo demo = demo(config(), screen))
         {
-            final int exitCode = run.run();
+            running = demo;
+            final Verdict verdict = demo.run();
             if (Format.JSON == format)
             {
-                stdout.print(run.summary());
-                stdout.flush();
+                spec.commandLine().getOut().print(demo.summary());
+                spec.commandLine().getOut().flush();
             }
 
-            return exitCode;
+            return verdict;
         }
         finally
         {
-            run.close();
             if (!onInterrupt.remove())
             {
                 // Ctrl-C: the shutdown hook cleans up. Wait for the JVM to halt, so that errors from the exiting child processes
@@ -206,8 +228,25 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         }
     }
 
+    /** Reports how far the demo got, and closes it. Called on another thread after Ctrl-C. */
+    private void interrupt(final DemoConsole screen)
+    {
+        try (Demo demo = running)
+        {
+            if (!OutputPipeMonitor.isClosed())
+            {
+                screen.notice("belay demo: interrupted " + (null == demo ? "before it had started" : demo.progress()));
+                screen.finish(Verdict.ofInterrupt());
+            }
+        }
+    }
+
     private Demo demo(final DemoConfig config, final DemoConsole screen) throws RunException, IOException
     {
+        screen.line(String.format(Locale.ROOT,
+            "%s  java %s  %d CPUs, profile %s. Timings are only indicative; use 'belay bench' to measure",
+            spec.root().version()[0], System.getProperty("java.version"), Runtime.getRuntime().availableProcessors(),
+            DriverProfile.ofMachine()));
         if (null != cold)
         {
             // Check both directories before creating either, so that a rejection leaves nothing behind.
@@ -259,7 +298,8 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         catch (final IOException ex)
         {
             throw new RunException(ExitCodes.USAGE, "--orders: " +
-                (ex instanceof NoSuchFileException ? "no such file: " + file : ex.getMessage()), ex);
+                (ex instanceof NoSuchFileException ? "no such file: " + file :
+                ex instanceof AccessDeniedException ? "permission denied: " + file : ex.getMessage()), ex);
         }
     }
 

@@ -73,9 +73,12 @@ record DemoConfig(
     /** Returns the number of times the file is sent in each market, counting a partial last pass; 0 for synthetic events. */
     int rounds()
     {
-        final int perMarket = (count + markets.size() - 1) / markets.size();
+        return 0 == events ? 0 : (countPerMarket() + events - 1) / events;
+    }
 
-        return 0 == events ? 0 : (perMarket + events - 1) / events;
+    private int countPerMarket()
+    {
+        return (count + markets.size() - 1) / markets.size();
     }
 
     String flowText()
@@ -88,8 +91,9 @@ record DemoConfig(
         final String times = 1 == rounds() ? "" :
             String.format(Locale.ROOT, ", repeated %,d times with new order ids", rounds());
         final String spacing = asap ? ", ignoring their timestamps" : speed > 0 ? "" : ", spaced evenly";
+        final String part = countPerMarket() < events ? String.format(Locale.ROOT, "the first %,d of ", countPerMarket()) : "";
 
-        return String.format(Locale.ROOT, "%,d events from %s%s%s", events, orders, times, spacing);
+        return String.format(Locale.ROOT, "%s%,d events from %s%s%s", part, events, orders, times, spacing);
     }
 
     String paceText()

@@ -22,6 +22,7 @@ final class DemoConsole
     private final boolean isColoured;
     private final boolean hasBar;
     private boolean isBarShown;
+    private boolean isFinished;
 
     /**
      * Creates the console.
@@ -46,7 +47,7 @@ final class DemoConsole
         this.isQuiet = isQuiet;
         final boolean isDumb = "dumb".equals(environment.get("TERM"));
         isUnicode = isUtf8(environment);
-        isColoured = isOutATerminal && !isDumb && environment.getOrDefault("NO_COLOR", "").isEmpty();
+        isColoured = isOutATerminal && !isQuiet && !isDumb && environment.getOrDefault("NO_COLOR", "").isEmpty();
         hasBar = isErrATerminal && !isDumb && !environment.containsKey("CI");
     }
 
@@ -90,8 +91,24 @@ final class DemoConsole
     /** Prints a step with a pass or fail mark. */
     void result(final String subject, final boolean isGood, final String text)
     {
+        line(resultText(subject, isGood, text));
+    }
+
+    /**
+     * Prints the last line, on standard error in quiet mode. Later output is discarded, because the demo's threads continue for a
+     * moment after Ctrl-C.
+     */
+    synchronized void finish(final Verdict verdict)
+    {
+        print(isQuiet ? err : out, resultText("verdict", verdict.isPassed(), verdict.text()));
+        isFinished = true;
+    }
+
+    private String resultText(final String subject, final boolean isGood, final String text)
+    {
         final String mark = isUnicode ? isGood ? "\u2713" : "\u2717" : isGood ? "ok" : "FAILED";
-        line(String.format("%-10s %s %s", subject, coloured(mark, isGood ? "32" : "31"), text));
+
+        return String.format("%-10s %s %s", subject, coloured(mark, isGood ? "32" : "31"), text);
     }
 
     private String coloured(final String text, final String colour)
@@ -104,17 +121,24 @@ final class DemoConsole
         clearBar();
         if (!isQuiet)
         {
-            out.println(text.stripTrailing());
-            out.flush();
+            print(out, text.stripTrailing());
         }
     }
 
     /** Prints a line on standard error, even in quiet mode. */
     synchronized void notice(final String text)
     {
+        print(err, text);
+    }
+
+    private void print(final PrintWriter writer, final String text)
+    {
         clearBar();
-        err.println(text);
-        err.flush();
+        if (!isFinished)
+        {
+            writer.println(text);
+            writer.flush();
+        }
     }
 
     /** Returns the symbol for microseconds, in ASCII if the locale is not UTF-8. */
@@ -125,7 +149,7 @@ final class DemoConsole
 
     synchronized void progress(final String subject, final long done, final long total)
     {
-        if (!hasBar)
+        if (!hasBar || isFinished)
         {
             return;
         }
@@ -144,7 +168,7 @@ final class DemoConsole
         isBarShown = true;
     }
 
-    private void clearBar()
+    synchronized void clearBar()
     {
         if (isBarShown)
         {

@@ -53,7 +53,7 @@ final class DemoRun extends Demo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         links = config.sealed() ? new DemoLinks(config, screen, cluster) : null;
         // Coordinators are needed only for a fault, and would delay the start by several seconds.
@@ -84,7 +84,8 @@ final class DemoRun extends Demo
                 faultInjector.awaitRejoin();
                 readers.await(config.count());
 
-                return check(history, readers).exitCode(config.fault());
+                return Verdict.ofChecks(check(history, readers).exitCode(config.fault()),
+                    "both journals contain every acknowledged event, exactly once and in order");
             }
         }
     }

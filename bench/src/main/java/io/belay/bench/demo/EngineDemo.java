@@ -70,7 +70,7 @@ final class EngineDemo extends Demo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         screen.step("flow", null == file ? config.flowText() : text("%,d events from %s", file.count(), config.orders()));
         startReplicas();
@@ -174,7 +174,7 @@ final class EngineDemo extends Demo
         awaitReplicas("the replicas have not compared their state hashes", () -> all((status) -> status.txid() >= comparedTxid));
     }
 
-    private int checkAndReport() throws RunException, IOException, InterruptedException
+    private Verdict checkAndReport() throws RunException, IOException, InterruptedException
     {
         final List<Received> replies = gateway.replies();
         final EngineRequests requests = new EngineRequests(file, config.seed());
@@ -207,11 +207,9 @@ final class EngineDemo extends Demo
             "expiredOrders", book.expiredCount(), "restingOrders", book.orders().size(), "repliesInOrder", isEachAnswered,
             "repliesEqual", areRepliesEqual, "tradesEqual", areTradesEqual, "booksEqual", areBooksEqual,
             "diverged", !divergence.isEmpty(), "seed", config.seed()));
-        screen.result("verdict", isPassed, isPassed ?
-            text("all checks passed: the failover paused the gateway for %,d ms, and changed no reply, trade or order", pauseMs) :
-            "at least one check has failed; see above");
 
-        return isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return Verdict.ofChecks(isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE,
+            text("the failover paused the gateway for %,d ms, and changed no reply, trade or order", pauseMs));
     }
 
     private void describe(final EngineRequests requests, final ReferenceRun reference, final Book book)

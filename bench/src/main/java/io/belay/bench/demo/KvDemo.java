@@ -49,7 +49,7 @@ final class KvDemo extends Demo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         cluster.config().with("belay.kv." + STORE + ".markets", MARKET).with("belay.kv." + STORE + ".size", "64m");
         startNodes(List.of(MARKET), FaultInjector.configuration(Fault.KILL_OWNER));
@@ -86,7 +86,7 @@ final class KvDemo extends Demo
         return NODES.size() == replicas.size();
     }
 
-    private int countAndCheck(final BelayStore store) throws RunException, IOException, InterruptedException
+    private Verdict countAndCheck(final BelayStore store) throws RunException, IOException, InterruptedException
     {
         counters.start(this::context, config.seed());
         screen.step("clients", text("%d clients increment the keys %s in read-modify-write transactions; half of them time out " +
@@ -191,7 +191,7 @@ final class KvDemo extends Demo
         return get.lastOutput().lines().filter((line) -> line.matches("[0-9]+")).mapToLong(Long::parseLong).findFirst().orElse(0);
     }
 
-    private int checkAndReport(final BelayStore store, final long valueBefore, final long valueNow)
+    private Verdict checkAndReport(final BelayStore store, final long valueBefore, final long valueNow)
         throws RunException, IOException, InterruptedException
     {
         final List<Long> values = CounterClients.KEYS.stream().map((key) -> CounterClients.valueOf(store, key)).toList();
@@ -219,11 +219,10 @@ final class KvDemo extends Demo
         final boolean isPassed = report("belay-demo-kv/1", findings);
         screen.step("now", text("belay kv get %s           ->  %d", SHOWN_KEY, valueNow));
         screen.step("before", text("belay kv get %s --at -%ds  ->  %d", SHOWN_KEY, PAST_S, valueBefore));
-        screen.result("verdict", isPassed, isPassed ?
-            "all checks passed: no write was lost, the limit held, the watcher missed nothing, and no read was stale" :
-            "at least one check has failed; see above");
 
-        return isPassed ? ExitCodes.OK : isExact && !(isSame && isPastRead) ? ExitCodes.CORRUPTION : ExitCodes.NEGATIVE;
+        return Verdict.ofChecks(
+            isPassed ? ExitCodes.OK : isExact && !(isSame && isPastRead) ? ExitCodes.CORRUPTION : ExitCodes.NEGATIVE,
+            "no write was lost, the limit held, the watcher missed nothing, and no read was stale");
     }
 
     private Map<String, Object> checkLimit(final BelayStore store)

@@ -74,7 +74,7 @@ final class PullDemo extends FilesDemo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         writeSamples();
         startNodes(List.of(MARKET), List.of());
@@ -145,7 +145,7 @@ final class PullDemo extends FilesDemo
     }
 
     /** Compares the downloaded files with the originals. The published digests are not used, because they are under test too. */
-    private int compare() throws IOException
+    private Verdict compare() throws IOException
     {
         final List<Map<String, Object>> files = new ArrayList<>();
         int missing = 0;
@@ -165,7 +165,8 @@ final class PullDemo extends FilesDemo
         final boolean isPassed =
             report("belay-demo-pull/1", BenchJson.object("missing", missing, "files", files, "seed", config.seed()));
 
-        return isPassed ? ExitCodes.OK : missing > 0 ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION;
+        return Verdict.ofChecks(isPassed ? ExitCodes.OK : missing > 0 ? ExitCodes.NEGATIVE : ExitCodes.CORRUPTION,
+            "the third machine has an identical copy of every file");
     }
 
     private static String digest(final Path file) throws IOException

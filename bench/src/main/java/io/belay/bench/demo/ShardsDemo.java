@@ -54,7 +54,7 @@ final class ShardsDemo extends Demo
     }
 
     @Override
-    int run() throws RunException, IOException, InterruptedException
+    Verdict run() throws RunException, IOException, InterruptedException
     {
         startCluster();
         try (BelayStore store = BelayStore.connect(context()))
@@ -245,7 +245,7 @@ final class ShardsDemo extends Demo
         return MARKETS.stream().mapToInt((shard) -> store.shards().locks(shard).size()).sum();
     }
 
-    private int checkAndReport(final BelayStore store) throws RunException, IOException, InterruptedException
+    private Verdict checkAndReport(final BelayStore store) throws RunException, IOException, InterruptedException
     {
         // The locks come first, because one that is left would block the reads of the other checks.
         final boolean hasNoLock = tryAwait(() -> 0 == lockCount(store));
@@ -258,11 +258,9 @@ final class ShardsDemo extends Demo
         }
 
         final boolean isPassed = report("belay-demo-shards/1", findings);
-        screen.result("verdict", isPassed, isPassed ?
-            "all checks passed: the total never changed, no transfer was lost or doubled, and no lock is left" :
-            "at least one check has failed; see above");
 
-        return isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE;
+        return Verdict.ofChecks(isPassed ? ExitCodes.OK : ExitCodes.NEGATIVE,
+            "the total never changed, no transfer was lost or doubled, and no lock is left");
     }
 
     private Map<String, Object> checkTransfers(final BelayStore store)

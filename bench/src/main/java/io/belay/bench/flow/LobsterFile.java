@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
@@ -97,6 +98,12 @@ public final class LobsterFile
      */
     private void parse(final Path path, final Handler handler) throws IOException
     {
+        // The file is opened several times, so a pipe would block or lose its first events.
+        if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile())
+        {
+            throw new LobsterFormatException(path + ": is a directory, a pipe or a device; save the events in a regular file");
+        }
+
         final LobsterLine line = new LobsterLine(path.toString());
         try (CsvReader<CsvRecord> rows = CsvDialect.of(path, LobsterLine.COLUMN_COUNT).open(path))
         {

@@ -33,7 +33,8 @@ class DemoConfigTest
     void shouldNotReportRepetitionWhenFileIsLongEnough()
     {
         assertEquals("998 events from orders.csv, spaced evenly", config(998, 998, 0, false, 1).flowText());
-        assertEquals("998 events from orders.csv, ignoring their timestamps", config(998, 10, 0, true, 1).flowText());
+        assertEquals("the first 10 of 998 events from orders.csv, ignoring their timestamps",
+            config(998, 10, 0, true, 1).flowText());
         assertEquals("synthetic order events, seed 42", config(0, 10, 1, false, 1).flowText());
         assertEquals(0, config(0, 10, 1, false, 1).rounds());
     }
