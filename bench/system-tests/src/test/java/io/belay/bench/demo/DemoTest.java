@@ -1,9 +1,11 @@
 package io.belay.bench.demo;
 
 import io.belay.bench.load.MachineLock;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LocalCluster;
 import io.belay.cli.Belay;
 import io.belay.driver.DriverProfile;
+import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +33,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(300)
 class DemoTest
 {
+    private static final String PASSED = "(ok|\u2713) all checks passed: ";
+    private static final String FAILED = "(FAILED|\u2717) ";
+
     @TempDir
     private Path directory;
 
@@ -60,7 +66,81 @@ class DemoTest
         assertEquals(2, demo("--orders", orders.toString(), "--out", directory.resolve("out").toString()));
 
         assertTrue(err.toString().contains(orders + ": line 2, column 2 (type)"), err.toString());
+        assertVerdict(FAILED + "the demo failed .*exit status 2", out);
         assertFalse(Files.exists(directory.resolve("out")));
+    }
+
+    @Test
+    void shouldRejectOrdersThatCannotBeReadTwice()
+    {
+        assertEquals(2, demo("--orders", "/dev/null"));
+
+        assertTrue(err.toString().contains("save the events in a regular file"), err::toString);
+    }
+
+    @Test
+    void shouldKeepTheVerdictOutOfJsonOutput()
+    {
+        assertEquals(2, demo("--format", "json", "--orders", directory.resolve("none.csv").toString()));
+
+        assertEquals("", out.toString());
+        assertVerdict(FAILED + "the demo failed", err);
+    }
+
+    @Test
+    void shouldPrintTheVerdictAfterTheStackTraceOfAnUnexpectedException()
+    {
+        final PrintWriter terminal = new PrintWriter(out, true)
+        {
+            @Override
+            public void println(final String line)
+            {
+                if (line.startsWith("flow"))
+                {
+                    throw new IllegalStateException("injected");
+                }
+
+                super.println(line);
+            }
+        };
+
+        assertEquals(70, Belay.commandLineFor("demo").setOut(terminal).setErr(terminal).execute("demo", "--out=" + directory));
+
+        assertTrue(out.toString().contains("IllegalStateException: injected"), out::toString);
+        assertVerdict(FAILED + "the demo failed .*exit status 70", out);
+    }
+
+    @Test
+    void shouldEndWithTheVerdictOfAFailedCheck()
+    {
+        final PrintWriter terminal = new PrintWriter(out, true);
+        final DemoConsole console = new DemoConsole(terminal, terminal, Map.of(), false, false, true);
+
+        console.finish(Verdict.ofChecks(3, "nothing was lost"));
+        console.progress("orders", 1, 2);
+        console.notice("from another thread");
+        console.finish(Verdict.ofInterrupt());
+
+        assertVerdict(FAILED + "at least one check has failed", out);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldEndWithAVerdictWhenASignalStopsTheDemo() throws IOException, InterruptedException
+    {
+        final Path log = directory.resolve("demo.log");
+        final List<String> command =
+            JavaCommand.ofThisProcess().with(List.of("demo", "--seed=1", "--rate=100", "--out=" + directory.resolve("out")));
+
+        try (ChildProcess demo = ChildProcess.start("demo", command, "driver", log, null))
+        {
+            assertTrue(demo.awaitReady(Demo.TIMEOUT_MS), demo::lastOutput);
+            demo.signal("TERM"); // A test that runs in the background of a shell ignores SIGINT.
+            assertTrue(demo.awaitExit(Demo.TIMEOUT_MS), demo::lastOutput);
+            assertEquals(143, demo.exitCode());
+        }
+
+        assertVerdict(FAILED + "the demo did not finish, because it was interrupted", Files.readString(log));
     }
 
     @Test
@@ -71,6 +151,7 @@ class DemoTest
         assertEquals(6, demo("--out", directory.toString()));
 
         assertTrue(err.toString().contains("is not empty"), err.toString());
+        assertVerdict(FAILED + "the demo failed .*exit status 6", out);
         assertEquals("{}", Files.readString(directory.resolve("summary.json")));
     }
 
@@ -82,7 +163,7 @@ class DemoTest
         final int exitCode = demo("--count", "2000", "--rate", "2000", "--markets", "2", "--readers", "2", "--seed", "42",
             "--out", outDirectory.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(outDirectory.resolve("summary.json"));
         for (final String member : List.of("\"acked\": 2000", "\"ownerEntries\": 2000", "\"standbyEntries\": 2000",
             "\"lost\": 0", "\"payloadsEqual\": true", "\"stateHashEqual\": true", "\"readersWhole\": true", "\"count\": 1600"))
@@ -102,7 +183,7 @@ class DemoTest
     {
         final int exitCode = demo("--sealed", "--count", "2000", "--rate", "2000", "--out", directory.resolve("out").toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         assertTrue(out.toString().contains("wrong secret received nothing"), out::toString);
         assertTrue(out.toString().contains("after 1,500 frames each driver seals with"), out::toString);
         assertTrue(out.toString().contains("read 2,000 frames during the rotation, and built the same order books"),
@@ -121,14 +202,15 @@ class DemoTest
     @Tag("slow")
     void shouldNeitherLoseNorDuplicateWhenOwnerIsKilled() throws IOException
     {
-        assertSurvived("kill-owner");
+        assertSurvived("kill-owner", "--seed=42");
     }
 
     @Test
     @Tag("slow")
     void shouldNeitherLoseNorDuplicateWhenStandbyIsKilled() throws IOException
     {
-        assertSurvived("kill-standby");
+        assertSurvived("kill-standby", "--orders=" + writeOrders());
+        assertEquals(12, number(Files.readString(directory.resolve("out/summary.json")), "ordersEvents"));
     }
 
     @Test
@@ -189,7 +271,7 @@ class DemoTest
 
         final int exitCode = demo("--cold", cold.toString(), "--rate", "500", "--markets", "2", "--out", results.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(results.resolve("summary.json"));
         assertTrue(number(summary, "ackedBeforeBound") > 0, summary);
         assertTrue(number(summary, "oldestLostMs") < number(summary, "boundMs"), summary);
@@ -213,6 +295,7 @@ class DemoTest
         final int exitCode = demo("--pull", "--format", "json", "--out", results.toString());
 
         assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertVerdict(PASSED, err);
         assertEquals(Files.readString(results.resolve("summary.json")), out.toString());
         assertEquals(6, out.toString().lines().filter((line) -> line.contains("\"equal\": true")).count(), out::toString);
         assertFalse(Files.exists(results.resolve("gamma")));
@@ -229,7 +312,7 @@ class DemoTest
 
         final int exitCode = demo("--kv", "--out", results.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(results.resolve("summary.json"));
         assertTrue(number(summary, "counted") > 0, summary);
         assertEquals(number(summary, "counted"), number(summary, "sum"));
@@ -257,7 +340,7 @@ class DemoTest
 
         final int exitCode = demo("--kv", "--shards", "--out", results.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(results.resolve("summary.json"));
         assertTrue(number(summary, "transfers") > 0 && number(summary, "snapshots") > 1, summary);
         assertEquals(Transfer.TOTAL, number(summary, "total"));
@@ -306,25 +389,11 @@ class DemoTest
     void shouldMatchAsAnUninterruptedRunDoesWhenThePrimaryAndItsNodeAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");
-        // The file has an order from before its start, a hidden execution and a halt. It leaves a bid that never trades.
-        final Path orders = Files.writeString(directory.resolve("orders.csv"), """
-            34200.0,3,1,10,5000,1
-            34200.1,1,10,100,5000,1
-            34200.2,1,11,100,5100,-1
-            34200.3,2,10,30,5000,1
-            34200.4,5,0,20,5050,1
-            34200.5,4,11,40,5100,-1
-            34200.6,7,0,0,-1,-1
-            34200.7,7,0,0,1,-1
-            34200.8,1,12,50,4900,-1
-            34200.9,3,11,60,5100,-1
-            34201.0,1,13,10,4000,1
-            34201.1,1,14,10,6000,-1
-            """);
+        final Path orders = writeOrders();
 
         final int exitCode = demo("--engine", "--orders", orders.toString(), "--rate", "500", "--out", results.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(results.resolve("summary.json"));
         for (final String member : List.of("skippedEvents", "repliesBeforeKill", "pauseMs", "restoredRequests", "trades",
             "expiredOrders", "restingOrders"))
@@ -344,14 +413,46 @@ class DemoTest
         assertNoTraceIn(Path.of("/dev/shm"));
     }
 
-    private void assertSurvived(final String fault) throws IOException
+    /** The file has an order from before its start, a hidden execution and a halt. It leaves a bid that never trades. */
+    private Path writeOrders() throws IOException
+    {
+        return Files.writeString(directory.resolve("orders.csv"), """
+            34200.0,3,1,10,5000,1
+            34200.1,1,10,100,5000,1
+            34200.2,1,11,100,5100,-1
+            34200.3,2,10,30,5000,1
+            34200.4,5,0,20,5050,1
+            34200.5,4,11,40,5100,-1
+            34200.6,7,0,0,-1,-1
+            34200.7,7,0,0,1,-1
+            34200.8,1,12,50,4900,-1
+            34200.9,3,11,60,5100,-1
+            34201.0,1,13,10,4000,1
+            34201.1,1,14,10,6000,-1
+            """);
+    }
+
+    private void assertPassed(final int exitCode)
+    {
+        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertVerdict(PASSED, out);
+    }
+
+    private static void assertVerdict(final String expected, final Object output)
+    {
+        final List<String> lines = output.toString().lines().toList();
+        assertEquals(1, lines.stream().filter((line) -> line.startsWith("verdict")).count(), output::toString);
+        assertTrue(lines.get(lines.size() - 1).matches("verdict +" + expected + ".*"), output::toString);
+    }
+
+    private void assertSurvived(final String fault, final String flow) throws IOException
     {
         final Path outDirectory = directory.resolve("out");
 
-        final int exitCode = demo("--count", "4000", "--rate", "2000", "--markets", "2", "--readers", "2", "--seed", "42",
+        final int exitCode = demo("--count", "4000", "--rate", "2000", "--markets", "2", "--readers", "2", flow,
             "--" + fault, "--out", outDirectory.toString());
 
-        assertEquals(0, exitCode, () -> out + System.lineSeparator() + err);
+        assertPassed(exitCode);
         final String summary = Files.readString(outDirectory.resolve("summary.json"));
         for (final String member : List.of("\"acked\": 4000", "\"ownerEntries\": 4000", "\"standbyEntries\": 4000",
             "\"stateHashEqual\": true", "\"fault\": \"" + fault + "\"", "\"lost\": 0", "\"duplicated\": 0",
@@ -404,11 +505,11 @@ class DemoTest
 
     private int demo(final String... arguments)
     {
-        final Stream<String> command = List.of(arguments).contains("--seed") ?
+        final Stream<String> command = Stream.of(arguments).anyMatch((argument) -> argument.startsWith("--seed")) ?
             Stream.of("demo") : Stream.of("demo", "--seed", System.getProperty("belay.test.seed", "1"));
         final String[] all = Stream.concat(command, Stream.of(arguments)).toArray(String[]::new);
 
-        return Belay.commandLine()
+        return Belay.commandLineFor(all)
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(all);
