@@ -17,6 +17,7 @@ import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 
 /**
  * Read-only access to the files of a journal, for tools and for readers in other processes. This class never writes, creates or
@@ -86,6 +87,7 @@ public final class JournalFiles
      */
     public static JournalFiles open(final Path directory) throws IOException
     {
+        JdkAccess.requireBuffers();
         if (!Files.isDirectory(directory))
         {
             if (!Files.exists(directory) && !Files.notExists(directory))

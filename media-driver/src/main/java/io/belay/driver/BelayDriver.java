@@ -10,6 +10,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverLivenessLock;
@@ -117,6 +118,7 @@ public final class BelayDriver implements AutoCloseable
     private static BelayDriver launch(
         final DriverConfig config, final Machine machine, final Runnable onTermination, final Use use)
     {
+        JdkAccess.requireBuffers();
         Objects.requireNonNull(onTermination, "onTermination");
         final DriverDirectory directory = new DriverDirectory(Path.of(config.directory()));
 

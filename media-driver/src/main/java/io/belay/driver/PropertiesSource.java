@@ -72,6 +72,6 @@ public final class PropertiesSource
     {
         final InputStream own = PropertiesSource.class.getResourceAsStream(name);
 
-        return own != null ? own : PropertiesSource.class.getResourceAsStream("/" + name);
+        return own != null ? own : PropertiesSource.class.getClassLoader().getResourceAsStream(name);
     }
 }

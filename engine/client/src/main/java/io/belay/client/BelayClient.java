@@ -13,6 +13,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
@@ -177,6 +178,7 @@ public final class BelayClient implements AutoCloseable
      */
     public static BelayClient connect(final Context context)
     {
+        JdkAccess.requireBuffers();
         if (Interrupts.isPending())
         {
             throw BelayException.interrupted("the client is not connected", null);

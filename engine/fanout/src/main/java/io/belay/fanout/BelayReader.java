@@ -17,6 +17,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.Sleeper;
@@ -123,6 +124,7 @@ public final class BelayReader implements AutoCloseable
     /** Runs a call, and reports a pending interrupt instead of the misleading error that the interrupt may have caused. */
     private static <T> T interruptibly(final Supplier<T> call)
     {
+        JdkAccess.requireBuffers();
         if (Interrupts.isPending())
         {
             throw ReaderException.interrupted(null);

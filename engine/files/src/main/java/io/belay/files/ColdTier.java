@@ -11,6 +11,7 @@ import io.belay.files.cold.ColdArchive;
 import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.SegmentStore;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 
 /**
  * The location of a cold tier: the object store, either an S3 prefix or a directory, to which {@code belay files run} backs up
@@ -130,6 +131,7 @@ public final class ColdTier
      */
     public Archive archive()
     {
+        JdkAccess.requireBuffers();
         return new ColdArchive(open());
     }
 

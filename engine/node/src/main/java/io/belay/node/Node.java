@@ -39,6 +39,7 @@ import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.transport.AeronStreams;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
@@ -108,6 +109,7 @@ public final class Node implements AutoCloseable
         final NodeCoordinator coordinator,
         final boolean ownsCoordinator)
     {
+        JdkAccess.buffers().resolved("com.google.gson.Gson").resolved("jdk.net.UnixDomainPrincipal").require();
         this.config = config;
         this.err = err;
         eventLog = new NodeEventLog(config, err);

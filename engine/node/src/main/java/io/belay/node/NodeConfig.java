@@ -27,6 +27,7 @@ import io.belay.node.config.RedisKeys;
 import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.transport.Channels;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
@@ -267,6 +268,7 @@ public record NodeConfig(
      */
     public static NodeConfig from(final Settings settings)
     {
+        JdkAccess.modules().require();
         final Map<String, NodeAddress> nodes = nodes(settings);
         final String name = settings.text("belay.node", null);
         requireNode(settings, nodes, "belay.node", name);

@@ -16,9 +16,11 @@ import io.belay.driver.Link;
 import io.belay.driver.LinkConfig;
 import io.belay.node.status.NodeErrors;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
+import org.agrona.checksum.Checksum;
 
 /**
  * The coordinator embedded in a node process. It has its own threads and its own media driver, and restarts automatically if it
@@ -80,6 +82,7 @@ public final class NodeCoordinator implements AutoCloseable
             return;
         }
 
+        JdkAccess.buffers().open("java.util.zip", Checksum.class).require(); // For the checksums of Aeron Archive.
         openLink();
         final Coordinator member;
         try

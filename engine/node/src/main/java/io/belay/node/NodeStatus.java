@@ -20,6 +20,7 @@ import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import org.agrona.concurrent.errors.ErrorLogReader;
 
 /**
@@ -678,6 +679,7 @@ public record NodeStatus(
 
     private static NodeStatus read(final Path directory, final boolean mayReadJournal)
     {
+        JdkAccess.requireBuffers();
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
         {
             final NodeCounterValues counters = NodeCounterValues.of(mark);

@@ -3,6 +3,7 @@ package io.belay.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.Daemons;
 
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ public final class ConcurrentGateway implements AutoCloseable
      */
     public static ConcurrentGateway connect(final Gateway.Context context)
     {
+        JdkAccess.requireBuffers();
         final ConcurrentGateway connected = new ConcurrentGateway(context);
         connected.thread.start();
 

@@ -4,6 +4,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.runner.RecordedReplay.Effects;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.Interrupts;
 
 import java.io.IOException;
@@ -100,6 +101,7 @@ public final class DeterminismCheck
      */
     public static Result run(final Replica.Context context, final Supplier<? extends StateMachine> machines)
     {
+        JdkAccess.requireBuffers();
         final DeterminismCheck check = new DeterminismCheck(context.copy(), Objects.requireNonNull(machines, "machines"));
         try (BelayReader leading = check.connect(); BelayReader trailing = check.connect())
         {

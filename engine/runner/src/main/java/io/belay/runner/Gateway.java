@@ -6,6 +6,7 @@ import io.belay.client.log.ClientLogAppender;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -99,6 +100,7 @@ public final class Gateway implements AutoCloseable
      */
     public static Gateway connect(final Context context)
     {
+        JdkAccess.requireBuffers();
         final Gateway gateway = new Gateway(context.copy());
         try
         {

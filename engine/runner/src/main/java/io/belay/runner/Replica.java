@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.client.Market;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -103,6 +104,7 @@ public final class Replica implements AutoCloseable
      */
     public static Replica start(final Context context, final StateMachine machine)
     {
+        JdkAccess.requireBuffers();
         Objects.requireNonNull(machine, "machine");
         final Replica replica = new Replica(context);
         final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -133,6 +135,7 @@ public final class Replica implements AutoCloseable
      */
     public static Replica open(final Context context, final StateMachine machine)
     {
+        JdkAccess.requireBuffers();
         final Replica replica = new Replica(context);
         replica.startMachine(Objects.requireNonNull(machine, "machine"));
 

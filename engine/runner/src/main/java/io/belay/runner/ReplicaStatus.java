@@ -3,6 +3,7 @@ package io.belay.runner;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReplicaDecoder;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import org.agrona.DirectBuffer;
 
 import java.io.IOException;
@@ -76,6 +77,7 @@ public record ReplicaStatus(
      */
     public static List<ReplicaStatus> in(final Path driverDirectory) throws IOException
     {
+        JdkAccess.requireBuffers();
         return ReplicaStatusFile.readAll(driverDirectory);
     }
 

@@ -17,6 +17,7 @@ import io.belay.runner.Replica;
 import io.belay.runner.StateMachine;
 import io.belay.support.api.PublicApi;
 import io.belay.support.child.ChildProcess;
+import io.belay.support.internal.JdkAccess;
 import org.agrona.IoUtil;
 
 import java.io.File;
@@ -130,12 +131,7 @@ public final class TestCluster implements AutoCloseable
      */
     public static TestCluster start(final Path directory, final List<String> markets, final Map<String, String> settings)
     {
-        if (!Object.class.getModule().isExported("jdk.internal.misc", IoUtil.class.getModule()))
-        {
-            throw new IllegalStateException("Belay needs the JVM option --add-opens java.base/jdk.internal.misc=ALL-UNNAMED. " +
-                "With Maven, put it into the property argLine");
-        }
-
+        JdkAccess.requireBuffers();
         if (markets.isEmpty())
         {
             throw new IllegalArgumentException("a test cluster needs at least one market");

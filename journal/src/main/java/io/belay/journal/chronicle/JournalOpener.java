@@ -29,6 +29,8 @@ import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
+import io.belay.support.internal.JdkAccess;
+import net.openhft.chronicle.core.OS;
 import org.agrona.CloseHelper;
 
 /**
@@ -79,6 +81,13 @@ public final class JournalOpener
         final LongUnaryOperator newId,
         final Function<JournalOpener, T> factory)
     {
+        final JdkAccess access = JdkAccess.buffers().resolved("com.sun.nio.file.ExtendedOpenOption");
+        if (WriteMode.QUEUE == config.writeMode())
+        {
+            access.open("java.lang.reflect", OS.class).exported("sun.nio.ch", OS.class);
+        }
+
+        access.require();
         final JournalOpener opener = new JournalOpener(config, clock, disk, newId);
         try
         {

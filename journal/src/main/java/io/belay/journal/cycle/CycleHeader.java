@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class CycleHeader
 {
-    private static final String WAL_IR = "/belay/belay-wal.sbeir";
+    private static final String WAL_IR = "belay/belay-wal.sbeir";
 
     private final byte[] walIr = load();
     private final MutableDirectBuffer buffer = new ExpandableArrayBuffer();
@@ -45,7 +45,8 @@ public final class CycleHeader
 
     private static byte[] load()
     {
-        try (InputStream in = CycleHeader.class.getResourceAsStream(WAL_IR))
+        // On the module path, Class.getResourceAsStream would search only this jar.
+        try (InputStream in = CycleHeader.class.getClassLoader().getResourceAsStream(WAL_IR))
         {
             if (null == in)
             {

@@ -13,6 +13,7 @@ import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.ClientConductorIdleStrategy;
@@ -83,6 +84,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public static AeronStreams connect(
         final Aeron.Context context, final ErrorHandler errorHandler, final DriverListener listener)
     {
+        JdkAccess.requireBuffers();
         final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
         time.awaitDriver();
 
@@ -106,6 +108,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         final DriverListener listener,
         final LongPredicate shouldKeepWaiting)
     {
+        JdkAccess.requireBuffers();
         final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
         time.awaitDriver(shouldKeepWaiting);
 
@@ -125,6 +128,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public static AeronStreams connect(
         final String directory, final String clientName, final long timeoutNs, final ErrorHandler errorHandler)
     {
+        JdkAccess.requireBuffers();
         try
         {
             return connect(daemonContext(directory, clientName), errorHandler, (cause) -> {},

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 
 import io.aeron.CncFileDescriptor;
 import io.aeron.exceptions.AeronException;
+import io.belay.support.internal.JdkAccess;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -52,6 +53,7 @@ public final class CncFile implements AutoCloseable
             return null;
         }
 
+        JdkAccess.requireBuffers();
         CncFile file = null;
         try
         {

@@ -12,6 +12,7 @@ import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.Operation;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -53,9 +54,9 @@ public final class Batch
     private static final int ROW_LENGTH = 4;
 
     private final byte[] bounds = new byte[StoreFormat.BOUNDS_LENGTH];
-    private final UnsafeBuffer boundsBuffer = new UnsafeBuffer(bounds);
-    private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-    private final UnsafeBuffer field = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer boundsBuffer;
+    private final ExpandableArrayBuffer bytes;
+    private final UnsafeBuffer field;
     private long[] rows = new long[4 * ROW_LENGTH];
     private int count;
     private int length;
@@ -67,6 +68,10 @@ public final class Batch
     /** Creates an empty batch. */
     public Batch()
     {
+        JdkAccess.requireBuffers();
+        boundsBuffer = new UnsafeBuffer(bounds);
+        bytes = new ExpandableArrayBuffer();
+        field = new UnsafeBuffer(0, 0);
     }
 
     /**

@@ -12,6 +12,7 @@ import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.wire.LibraryVersions;
@@ -106,6 +107,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public static BelayStore connect(final Context context)
     {
+        JdkAccess.requireBuffers();
         if (Interrupts.isPending())
         {
             throw StoreException.interrupted(null);

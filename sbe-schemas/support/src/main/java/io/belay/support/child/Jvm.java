@@ -1,11 +1,14 @@
 package io.belay.support.child;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Builds the command lines of child JVMs, and the class data archives that let them start faster.
@@ -43,10 +46,16 @@ public final class Jvm
         return jvmArguments;
     }
 
-    /** Returns the command of a small JVM with the class path of this process. */
+    /** Returns the command of a small JVM whose class path has the module path and the class path of this process. */
     public static List<String> small(final Class<?> main, final String... arguments)
     {
-        return small(System.getProperty("java.class.path"), main.getName(), arguments);
+        final Stream<String> modules = Stream.ofNullable(System.getProperty("jdk.module.path"))
+            .flatMap((path) -> Stream.of(path.split(File.pathSeparator)))
+            .flatMap((entry) -> Files.isDirectory(Path.of(entry)) ? Stream.of(entry, entry + "/*") : Stream.of(entry));
+        final String classPath = Stream.concat(modules, Stream.of(System.getProperty("java.class.path")))
+            .filter((entry) -> !entry.isEmpty()).collect(Collectors.joining(File.pathSeparator));
+
+        return small(classPath, main.getName(), arguments);
     }
 
     /**
