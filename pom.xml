@@ -54,6 +54,7 @@
     <xz.version>1.12</xz.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <s3proxy.version>4.1.0</s3proxy.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -74,6 +75,9 @@
     <errorprone.options>-Xep:MissingSummary:OFF</errorprone.options>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
     <belay.jvm.extra/>
+    <!-- The module name of a library that 'scripts/belay client' installs. It is the name that Java derives from the jar's file
+         name, because modular applications of 0.3.0 require that one. -->
+    <belay.module/>
     <!-- Tests run in Turkish with Arabic digits, to verify that output does not depend on the locale. -->
     <belay.test.language>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab</belay.test.language>
     <!-- Most tests are too short to repay the cost of the C2 compiler, and most methods run too rarely even for C1. -->
@@ -447,6 +451,18 @@
                  built. -->
             <skip>false</skip>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <configuration>
+                <archive>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${belay.module}</Automatic-Module-Name>
+                  </manifestEntries>
+                </archive>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -635,6 +651,37 @@
             </executions>
           </plugin>
           <plugin>
+            <!-- Selects the API types and their packages for the Javadoc, and deletes the pages of earlier builds. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <exportAntProperties>true</exportAntProperties>
+                  <target>
+                    <delete dir="${project.build.directory}/api"/>
+                    <pathconvert property="belay.api.sources" pathsep=",">
+                      <fileset dir="${project.build.sourceDirectory}" erroronmissingdir="false">
+                        <containsregexp expression="^@PublicApi$"/>
+                      </fileset>
+                      <fileset dir="${project.build.sourceDirectory}" erroronmissingdir="false" includes="**/package-info.java">
+                        <not>
+                          <containsregexp expression="^@Internal$"/>
+                        </not>
+                      </fileset>
+                      <map from="${project.build.sourceDirectory}/" to=""/>
+                    </pathconvert>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.3</version>
@@ -646,7 +693,19 @@
               </execution>
             </executions>
             <configuration>
-              <show>public</show>
+              <sourceFileIncludes>${belay.api.sources}</sourceFileIncludes>
+              <outputDirectory>${project.build.directory}/api</outputDirectory>
+              <staleDataPath>${project.build.directory}/api/inputs.txt</staleDataPath>
+              <!-- Uses the class path, although the jars have module names. -->
+              <legacyMode>true</legacyMode>
+              <additionalDependencies>
+                <!-- Supplies the internal types. If they are on the source path, the javadoc of JDK 17 fails on some records. -->
+                <additionalDependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
               <!-- Javadoc need not repeat what a signature already says. -->
               <doclint>all,-missing</doclint>
               <failOnWarnings>true</failOnWarnings>

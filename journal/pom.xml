@@ -12,7 +12,7 @@
   <name>Belay :: journal</name>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <belay.module>belay.journal</belay.module>
     <!-- Many of these tests wait for a disk. -->
     <belay.test.processes>3</belay.test.processes>
   </properties>

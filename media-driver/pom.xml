@@ -12,7 +12,7 @@
   <name>Belay :: media driver</name>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <belay.module>belay.media.driver</belay.module>
   </properties>
 
   <dependencies>

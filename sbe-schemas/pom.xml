@@ -12,7 +12,7 @@
   <name>Belay :: SBE schemas</name>
 
   <properties>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <belay.module>belay.sbe.schemas</belay.module>
   </properties>
 
   <dependencies>

@@ -11,6 +11,10 @@
   <artifactId>belay-client</artifactId>
   <name>Belay :: engine :: client</name>
 
+  <properties>
+    <belay.module>belay.client</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->

@@ -11,6 +11,10 @@
   <artifactId>belay-clock</artifactId>
   <name>Belay :: engine :: clock</name>
 
+  <properties>
+    <belay.module>belay.clock</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Only for the annotations that mark the API. -->

@@ -12,6 +12,7 @@
   <name>Belay :: engine :: coordination</name>
 
   <properties>
+    <belay.module>belay.coordination</belay.module>
     <!-- Most of these tests wait for elections or timeouts of coordinators. -->
     <belay.test.processes>4</belay.test.processes>
   </properties>

@@ -11,6 +11,10 @@
   <artifactId>belay-fanout</artifactId>
   <name>Belay :: engine :: fanout</name>
 
+  <properties>
+    <belay.module>belay.fanout</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->

@@ -11,6 +11,10 @@
   <artifactId>belay-files</artifactId>
   <name>Belay :: engine :: files</name>
 
+  <properties>
+    <belay.module>belay.files</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>

@@ -11,6 +11,10 @@
   <artifactId>belay-node</artifactId>
   <name>Belay :: engine :: node</name>
 
+  <properties>
+    <belay.module>belay.node</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>

@@ -11,6 +11,7 @@
   <artifactId>belay-replication</artifactId>
   <name>Belay :: engine :: replication</name>
   <properties>
+    <belay.module>belay.replication</belay.module>
     <belay.test.processes>2</belay.test.processes>
   </properties>
 

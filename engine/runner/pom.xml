@@ -11,6 +11,10 @@
   <artifactId>belay-runner</artifactId>
   <name>Belay :: engine :: runner</name>
 
+  <properties>
+    <belay.module>belay.runner</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->

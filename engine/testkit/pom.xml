@@ -11,6 +11,10 @@
   <artifactId>belay-testkit</artifactId>
   <name>Belay :: engine :: test kit</name>
 
+  <properties>
+    <belay.module>belay.testkit</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->

@@ -11,6 +11,10 @@
   <artifactId>belay-transfer</artifactId>
   <name>Belay :: journal :: transfer</name>
 
+  <properties>
+    <belay.module>belay.transfer</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Only for the annotations that mark the API. -->

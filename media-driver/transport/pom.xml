@@ -11,6 +11,10 @@
   <artifactId>belay-transport</artifactId>
   <name>Belay :: media driver :: transport</name>
 
+  <properties>
+    <belay.module>belay.transport</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>

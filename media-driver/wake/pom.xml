@@ -11,6 +11,10 @@
   <artifactId>belay-wake</artifactId>
   <name>Belay :: media driver :: wake</name>
 
+  <properties>
+    <belay.module>belay.wake</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Only for the annotations that mark the API. -->

@@ -11,6 +11,10 @@
   <artifactId>belay-support</artifactId>
   <name>Belay :: support</name>
 
+  <properties>
+    <belay.module>belay.support</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.agrona</groupId>

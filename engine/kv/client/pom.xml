@@ -11,6 +11,10 @@
   <artifactId>belay-kv-client</artifactId>
   <name>Belay :: engine :: kv client</name>
 
+  <properties>
+    <belay.module>belay.kv.client</belay.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Declared directly, because Maven prefers the version nearest to the application. -->
