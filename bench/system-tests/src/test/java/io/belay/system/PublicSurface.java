@@ -1,174 +1,75 @@
 package io.belay.system;
 
 import java.io.IOException;
-import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
 import io.belay.cli.config.KnownKeys;
-import io.belay.client.BelayClient;
-import io.belay.clock.HybridLogicalClock;
-import io.belay.driver.BelayDriver;
-import io.belay.driver.DriverConfig;
-import io.belay.fanout.BelayReader;
-import io.belay.fanout.ReaderException;
-import io.belay.files.ColdTier;
-import io.belay.journal.ChronicleJournal;
-import io.belay.journal.CorruptJournalException;
-import io.belay.journal.EntryHandler;
-import io.belay.journal.EntryRetiredException;
-import io.belay.journal.FileSnapshotStore;
-import io.belay.journal.HousekeepingIdleStrategy;
-import io.belay.journal.Journal;
 import io.belay.journal.JournalConfig;
-import io.belay.journal.JournalFiles;
-import io.belay.journal.JournalFullException;
-import io.belay.journal.JournalInUseException;
-import io.belay.journal.JournalReader;
-import io.belay.journal.MemoryJournal;
-import io.belay.journal.NewerFormatException;
 import io.belay.journal.SnapshotConfig;
-import io.belay.journal.SnapshotException;
-import io.belay.journal.SnapshotFiles;
-import io.belay.journal.SnapshotStore;
-import io.belay.journal.tools.ReplayTarget;
-import io.belay.journal.tools.ReplayTargetProvider;
-import io.belay.kv.BelayStore;
-import io.belay.node.ConfigException;
-import io.belay.node.Node;
 import io.belay.node.NodeConfig;
-import io.belay.node.NodeFailure;
-import io.belay.node.NodeRefusedException;
-import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
-import io.belay.node.cli.ExitCodes;
-import io.belay.replication.FrameSink;
-import io.belay.transport.AeronStreams;
-import io.belay.wire.Entry;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * What programs, scripts and files of users rely on, a line each: members of the types for clients, for readers, for who embeds a
- * node and for who reads a journal; commands with their options; keys of the configuration.
+ * Lists the names that users' programs, scripts and files rely on, one per line: the members of the {@link JavaApi}, the commands
+ * with their options, and the settings.
  */
 final class PublicSurface
 {
-    /** Here everything public is for users. */
-    private static final List<Class<?>> ONE_OF_EACH_PACKAGE =
-        List.of(BelayClient.class, HybridLogicalClock.class, Entry.class, BelayStore.class);
-    private static final List<Class<?>> TYPES = List.of(
-        AeronStreams.class, FrameSink.class, BelayReader.class, ReaderException.class, ColdTier.class,
-        Node.class, NodeConfig.class, NodeFailure.class, NodeRefusedException.class, NodeStatus.class, Settings.class,
-        ConfigException.class, ExitCodes.class, BelayDriver.class, DriverConfig.class,
-        Journal.class, JournalReader.class, EntryHandler.class, JournalFiles.class, ChronicleJournal.class, JournalConfig.class,
-        HousekeepingIdleStrategy.class, MemoryJournal.class, CorruptJournalException.class, EntryRetiredException.class,
-        JournalFullException.class, JournalInUseException.class, NewerFormatException.class, SnapshotStore.class,
-        FileSnapshotStore.class, SnapshotFiles.class, SnapshotException.class, ReplayTarget.class, ReplayTargetProvider.class);
+    /** Applications only receive the other records, and do not construct them. */
     private static final Set<Class<?>> MADE_BY_USERS = Set.of(JournalConfig.class, SnapshotConfig.class);
     private static final String TYPE = "type ";
-    private static final Pattern OWN_TYPE = Pattern.compile("io\\.belay\\.(?!sbe\\.)[\\w.$]+");
 
     private PublicSurface()
     {
     }
 
-    /** Names of the types that users have, and of all that those speak of. */
-    static Set<String> types() throws IOException, URISyntaxException
+    /** Returns the names of the API types. Generated types are omitted, because their constants change with the schema. */
+    static Set<String> types() throws IOException
     {
-        final Deque<Class<?>> next = new ArrayDeque<>(TYPES);
-        for (final Class<?> one : ONE_OF_EACH_PACKAGE)
-        {
-            final Path root = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
-            try (Stream<Path> files = Files.list(root.resolve(one.getPackageName().replace('.', '/'))))
-            {
-                files.map((file) -> file.getFileName().toString())
-                    .filter((file) -> file.endsWith(".class") && !file.startsWith("package-info"))
-                    .map((file) -> type(one.getPackageName() + '.' + file.substring(0, file.lastIndexOf('.'))))
-                    .forEach(next::add);
-            }
-        }
-
-        final Set<String> names = new TreeSet<>();
-        while (!next.isEmpty())
-        {
-            final Class<?> type = next.remove();
-            if (isPublic(type) && OWN_TYPE.matcher(type.getName()).matches() && names.add(type.getName()))
-            {
-                Stream.of(Stream.of(type.getClasses()), spokenOf(type)).flatMap((types) -> types).forEach(next::add);
-            }
-        }
-
-        return names;
-    }
-
-    private static boolean isPublic(final Class<?> type)
-    {
-        return Modifier.isPublic(type.getModifiers()) && (null == type.getDeclaringClass() || isPublic(type.getDeclaringClass()));
-    }
-
-    private static Stream<Class<?>> spokenOf(final Class<?> type)
-    {
-        final String words = Stream.<Object[]>of(type.getMethods(), type.getFields(), type.getConstructors())
-            .flatMap(Arrays::stream)
-            .map((member) -> member instanceof Field field ? field.toGenericString() : ((Executable)member).toGenericString())
-            .collect(Collectors.joining(" "));
-
-        return Stream.concat(
-            supertypes(type), OWN_TYPE.matcher(words).results().map((found) -> type(found.group())).filter(Objects::nonNull));
+        return JavaApi.accessibleTypes().stream().filter((type) -> JavaApi.isApi(type) && !JavaApi.isGenerated(type))
+            .map(Class::getName).collect(Collectors.toSet());
     }
 
     private static Stream<Class<?>> supertypes(final Class<?> type)
     {
         return Stream.concat(Stream.ofNullable(type.getSuperclass()), Arrays.stream(type.getInterfaces()))
-            .filter((above) -> isPublic(above) && Object.class != above)
+            .filter((above) -> JavaApi.isAccessible(above) && Object.class != above)
             .flatMap((above) -> Stream.concat(Stream.of(above), supertypes(above)));
     }
 
-    /** Null when there is none, as for the name of a member. */
-    private static Class<?> type(final String name)
+    /** Returns the names of the types in the lines of a release record. */
+    static Set<String> typesIn(final Collection<String> recorded)
     {
-        try
-        {
-            return Class.forName(name, false, PublicSurface.class.getClassLoader());
-        }
-        catch (final ClassNotFoundException ex)
-        {
-            return null;
-        }
-    }
-
-    /** What there is today of the types in a record, and all commands and keys. */
-    static List<String> today(final Collection<String> recorded)
-    {
-        return lines(recorded.stream()
+        return recorded.stream()
             .filter((line) -> line.startsWith(TYPE))
             .map((line) -> line.substring(TYPE.length(), line.indexOf(' ', TYPE.length())))
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet());
     }
 
-    /** Of the types with these names, as far as there are any, and of all commands and keys. */
+    /** Returns the current lines for the types of a release record, and for all commands and settings. */
+    static List<String> today(final Collection<String> recorded)
+    {
+        return lines(typesIn(recorded));
+    }
+
+    /** Returns the lines for those of the named types that exist, and for all commands and settings. */
     static List<String> lines(final Collection<String> types)
     {
         return Stream.of(
-            types.stream().map(PublicSurface::type).filter(Objects::nonNull).flatMap(PublicSurface::members),
+            types.stream().flatMap((name) -> JavaApi.find(name).stream()).flatMap(PublicSurface::members),
             commands(), keys()).flatMap((lines) -> lines).sorted().distinct().toList();
     }
 
@@ -191,7 +92,7 @@ final class PublicSurface
             members.add(field.getName() + " " + field.getType().getName() + value(field));
         }
 
-        if (!type.isRecord() || MADE_BY_USERS.contains(type)) // Belay alone makes the others that users are given.
+        if (!type.isRecord() || MADE_BY_USERS.contains(type))
         {
             Arrays.stream(type.getConstructors()).forEach((made) -> members.add("new" + parameters(made.getParameterTypes())));
         }
@@ -222,7 +123,7 @@ final class PublicSurface
         return Belay.commandLine().getSubcommands().values().stream().flatMap(PublicSurface::command);
     }
 
-    /** With those below it. */
+    /** Includes the subcommands. */
     private static Stream<String> command(final CommandLine command)
     {
         final String name = command.getCommandSpec().qualifiedName().replaceFirst("^belay ", "command ");

@@ -1,7 +1,6 @@
 package io.belay.bench.build;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -39,8 +38,6 @@ class ReferencePagesTest
     private static final Pattern STATES = Pattern.compile("^  ([A-Z_]{4,}(?:, [A-Z_]{4,})*)\\s", Pattern.MULTILINE);
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
     private static final String OWN_PACKAGE = "io.belay.driver.";
-    private static final String MARKER =
-        "<!-- The rest of this page is generated. Do not edit it; run ReferencePagesTest with -Dbelay.golden.write=true. -->\n\n";
 
     @Test
     void shouldListEachSettingAsConfigDocsDoes() throws IOException
@@ -67,18 +64,7 @@ class ReferencePagesTest
 
     private static void assertGenerated(final String name, final String generated) throws IOException
     {
-        final String text = Files.readString(page(name));
-        assertTrue(text.contains(MARKER), name + " lacks the line " + MARKER);
-        final int begin = text.indexOf(MARKER) + MARKER.length();
-        if (Boolean.getBoolean("belay.golden.write"))
-        {
-            Files.writeString(page(name), text.substring(0, begin) + generated);
-        }
-        else
-        {
-            assertIterableEquals(generated.lines().toList(), text.substring(begin).lines().toList(),
-                name + " is out of date; run this test with -Dbelay.golden.write=true");
-        }
+        GeneratedPage.check(name, ReferencePagesTest.class, generated);
     }
 
     @Test

@@ -4,13 +4,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Finds the root of the checkout from any working directory inside it. */
-final class Repository
+public final class Repository
 {
     private Repository()
     {
     }
 
-    static Path root()
+    public static Path root()
     {
         Path folder = Path.of("").toAbsolutePath();
         while (!Files.exists(folder.resolve("scripts/setup.sh")))
@@ -26,7 +26,7 @@ final class Repository
     }
 
     /** Returns the directory of the manual, which the packages install as {@code manual}. */
-    static Path manual()
+    public static Path manual()
     {
         return root().resolve("engine/docs");
     }
