@@ -1,7 +1,10 @@
 package io.belay.system;
 
 import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -19,7 +22,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-import org.agrona.IoUtil;
 import org.tukaani.xz.LZMA2Options;
 import org.tukaani.xz.XZInputStream;
 import org.tukaani.xz.XZOutputStream;
@@ -73,19 +75,16 @@ final class ReleaseArchive
     /** Copies the content of the archive into a directory. */
     static void unpack(final Path archive, final Path directory) throws IOException
     {
-        final Path source = cached(archive, "", ReleaseArchive::unzip);
-        for (final Path path : contentOf(source))
+        final byte[] block = new byte[ZEROS.length];
+        try (DataInputStream blocks = new DataInputStream(
+            new BufferedInputStream(Files.newInputStream(cached(archive, ".blocks", ReleaseArchive::writeBlocks)))))
         {
-            final Path target = directory.resolve(source.relativize(path));
-            if (Files.isDirectory(path))
+            for (String name = blocks.readUTF(); !name.isEmpty(); name = blocks.readUTF())
             {
-                Files.createDirectories(target);
-            }
-            else
-            {
-                try (InputStream bytes = Files.newInputStream(path))
+                Files.createDirectories(directory.resolve(name.substring(0, name.lastIndexOf('/') + 1)));
+                if (!name.endsWith("/"))
                 {
-                    writeSparse(bytes, target);
+                    readFile(blocks, block, directory.resolve(name));
                 }
             }
         }
@@ -112,9 +111,10 @@ final class ReleaseArchive
             if (!Files.exists(target))
             {
                 final Path partial = CACHE.resolve("partial");
-                IoUtil.delete(partial.toFile(), false);
-                expansion.write(
-                    new BufferedInputStream(new XZInputStream(new ByteArrayInputStream(compressed)), ZEROS.length), partial);
+                Files.deleteIfExists(partial);
+                final boolean verifiesChecksum = false; // Zip has its own checksums, which are much faster to compute.
+                final InputStream zip = new XZInputStream(new ByteArrayInputStream(compressed), -1, verifiesChecksum);
+                expansion.write(new BufferedInputStream(zip, ZEROS.length), partial);
                 Files.move(partial, target);
             }
 
@@ -126,44 +126,59 @@ final class ReleaseArchive
         }
     }
 
-    private static void unzip(final InputStream zip, final Path directory) throws IOException
+    /** Writes the name of each entry and the blocks of each file, and finally an empty name. */
+    private static void writeBlocks(final InputStream zip, final Path target) throws IOException
     {
-        try (ZipInputStream entries = new ZipInputStream(zip))
+        final byte[] block = new byte[ZEROS.length];
+        try (ZipInputStream entries = new ZipInputStream(zip);
+            DataOutputStream blocks = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(target))))
         {
             for (ZipEntry entry = entries.getNextEntry(); null != entry; entry = entries.getNextEntry())
             {
-                if (entry.isDirectory())
+                blocks.writeUTF(entry.getName());
+                if (!entry.isDirectory())
                 {
-                    Files.createDirectories(directory.resolve(entry.getName()));
-                }
-                else
-                {
-                    writeSparse(entries, directory.resolve(entry.getName()));
+                    writeFile(entries, block, blocks);
                 }
             }
+
+            blocks.writeUTF("");
         }
     }
 
-    private static void writeSparse(final InputStream bytes, final Path path) throws IOException
+    /** Writes the length, offset and bytes of each block that is not all zeros, and then 0 and the length of the file. */
+    private static void writeFile(final InputStream file, final byte[] block, final DataOutputStream blocks) throws IOException
     {
-        Files.createDirectories(path.getParent());
-        final byte[] block = new byte[ZEROS.length];
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw"))
+        long offset = 0;
+        int length;
+        while ((length = file.readNBytes(block, 0, block.length)) > 0)
         {
-            long offset = 0;
-            int length;
-            while ((length = bytes.readNBytes(block, 0, block.length)) > 0)
+            if (!Arrays.equals(block, 0, length, ZEROS, 0, length))
             {
-                if (!Arrays.equals(block, 0, length, ZEROS, 0, length))
-                {
-                    file.seek(offset);
-                    file.write(block, 0, length);
-                }
-
-                offset += length;
+                blocks.writeInt(length);
+                blocks.writeLong(offset);
+                blocks.write(block, 0, length);
             }
 
-            file.setLength(offset);
+            offset += length;
+        }
+
+        blocks.writeInt(0);
+        blocks.writeLong(offset);
+    }
+
+    private static void readFile(final DataInputStream blocks, final byte[] block, final Path target) throws IOException
+    {
+        try (RandomAccessFile file = new RandomAccessFile(target.toFile(), "rw"))
+        {
+            for (int length = blocks.readInt(); length > 0; length = blocks.readInt())
+            {
+                file.seek(blocks.readLong());
+                blocks.readFully(block, 0, length);
+                file.write(block, 0, length);
+            }
+
+            file.setLength(blocks.readLong());
         }
     }
 }

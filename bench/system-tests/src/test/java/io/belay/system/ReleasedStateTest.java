@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -28,12 +30,14 @@ import io.belay.transport.Await;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The journals, snapshots, coordinator logs and reader positions of each release open intact, and can be continued. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -87,9 +91,27 @@ class ReleasedStateTest
         assertArrayEquals(Release.state(market, txid), Files.readAllBytes(file));
     }
 
+    /** These nodes have been upgraded through all releases, and still have journal files of each. */
+    @Test
+    void shouldResumeTheNodesClientsAndReadersOfTheNewestRelease() throws IOException
+    {
+        assertResumes(Release.newest());
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void shouldResumeNodesAndReadersAndDeduplicateRecordedAppends(final Release release) throws IOException
+    @MethodSource("earlierReleases")
+    @Tag("slow")
+    void shouldResumeTheNodesClientsAndReadersOfAnEarlierRelease(final Release release) throws IOException
+    {
+        assertResumes(release);
+    }
+
+    static Set<Release> earlierReleases()
+    {
+        return EnumSet.complementOf(EnumSet.of(Release.newest()));
+    }
+
+    private void assertResumes(final Release release) throws IOException
     {
         release.unpackNodes(directory);
         final List<String> appends = release.lines("appends.txt");
