@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
@@ -27,6 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReleasedSecretsTest
 {
+    private static final int UNREACHABLE = 4;
+
     private final String endpoint = "127.0.0.1:" + UdpPorts.free();
 
     @TempDir
@@ -55,18 +59,11 @@ class ReleasedSecretsTest
                 .with("belay.node.alpha.clients", endpoint);
             final RunningNode node = cluster.start(ALPHA);
             node.awaitLive(BTC);
-            try (Child permitted = append(release, "append"))
-            {
-                assertEquals(0, permitted.awaitExit(), permitted::output);
-                assertEquals(0, node.status().value(NodeField.LINK_FORBIDDEN));
-            }
+            assertEquals(0, append(release, "append", (status) -> UNREACHABLE != status));
+            assertEquals(0, node.status().value(NodeField.LINK_FORBIDDEN));
 
-            try (Child forbidden = append(release, "read"))
-            {
-                Await.until("the node refuses it", () -> node.status().value(NodeField.LINK_FORBIDDEN) > 0, forbidden::output);
-                forbidden.terminate();
-            }
-
+            assertEquals(UNREACHABLE,
+                append(release, "read", (status) -> UNREACHABLE != status || node.status().value(NodeField.LINK_FORBIDDEN) > 0));
             assertEquals(1, JournalContent.of(node.directory()).frames(BTC).size());
         }
     }
@@ -79,13 +76,27 @@ class ReleasedSecretsTest
         return cluster;
     }
 
-    /** The client's file has the secret without its role, so that only the node can refuse the append. */
-    private Child append(final Release release, final String role) throws IOException
+    /**
+     * Runs the released {@code belay append} until its exit status is conclusive, because it waits only five seconds for a
+     * connection. Its file has the secret without the role, so that only the node can refuse it.
+     */
+    private int append(final Release release, final String role, final IntPredicate isConclusive) throws IOException
     {
         final Path secret = Release.privateFile(directory, release.lines("roles.txt").stream()
             .filter((line) -> line.startsWith(role)).map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+        final Path order = Files.writeString(directory.resolve("order"), "buy\n");
+        final AtomicReference<CommandRun> run = new AtomicReference<>();
+        Await.until("the client reaches the node", () ->
+        {
+            try (Child client = Child.belayOn(release.classPath(), "append", "--to", "alpha=" + endpoint,
+                "--secret-file", secret.toString(), "--market", BTC, "--timeout", "60s", order.toString()))
+            {
+                run.set(new CommandRun(client.awaitExit(), client.output(), ""));
+            }
 
-        return Child.belayOn(release.classPath(), "append", "--to", "alpha=" + endpoint, "--secret-file", secret.toString(),
-            "--market", BTC, "--timeout", "60s", Files.writeString(directory.resolve("order"), "buy\n").toString());
+            return isConclusive.test(run.get().code());
+        }, run::get);
+
+        return run.get().code();
     }
 }

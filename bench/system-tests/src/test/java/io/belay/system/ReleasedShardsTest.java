@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
-import io.belay.kv.Batch;
+import io.belay.fixture.Failures;
 import io.belay.kv.BelayStore;
 import io.belay.kv.ReplicaStatistics;
 import io.belay.kv.Result;
@@ -100,7 +100,7 @@ class ReleasedShardsTest
         Await.until("no lock is left", () -> shards.locks(SECOND).isEmpty() && shards.locks(THIRD).isEmpty());
         assertEquals(List.of(), shards.check());
 
-        assertEquals(Result.UNROUTABLE, store.commit(new Batch().put("book/ETH/1", "bid")).result());
+        Failures.assertFails(Result.UNROUTABLE, "book/ETH/1", () -> store.put("book/ETH/1", "bid"));
         assertEquals(Result.DONE, store.commit(ReleaseShards.transfer("paul", "karl", 1).delete(bytes("trade/1"))).result());
         assertEquals("[anna=100, ida=70, karl=101, paul=129]", ACCOUNTS.stream().map(store::get).toList().toString());
         for (final String shard : List.of(STORE, THIRD))
