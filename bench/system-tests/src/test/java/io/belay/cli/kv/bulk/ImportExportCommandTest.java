@@ -19,7 +19,9 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Item;
 import io.belay.kv.Range;
+import io.belay.kv.Result;
 import io.belay.kv.Statistic;
+import io.belay.kv.StoreException;
 import io.belay.kv.Timestamps;
 import io.belay.system.CommandRun;
 import io.belay.transport.Await;
@@ -309,6 +311,12 @@ class ImportExportCommandTest
     @Test
     void shouldResolveUnknownOutcomesAndKeepTheOrder()
     {
+        Await.until("a batch is sent after the replicas have stopped", this::writeWhileReplicasAreStopped);
+    }
+
+    /** A client sends only within 500 ms of a replica's last response. Returns false if stopping the replicas took longer. */
+    private boolean writeWhileReplicasAreStopped()
+    {
         final Queue<Answer> answers = new ArrayDeque<>();
         final List<Long> durableLines = new ArrayList<>();
         final List<String> stopped = new ArrayList<>(List.of(ALPHA, BETA));
@@ -333,7 +341,9 @@ class ImportExportCommandTest
             });
 
             // The log accepts the batches, but no replica responds.
-            stopped.forEach(cluster.stores()::stop);
+            cluster.stores().stop(BETA);
+            client.put("a", "0");
+            cluster.stores().stop(ALPHA);
             for (int i = 1; i <= 1500; i++)
             {
                 writer.add(new Row(i, "a".getBytes(UTF_8), Integer.toString(i).getBytes(UTF_8), 0, 0));
@@ -341,9 +351,24 @@ class ImportExportCommandTest
 
             writer.flush();
         }
+        catch (final StoreException ex)
+        {
+            if (stopped.isEmpty() || Result.NO_STORE != ex.result())
+            {
+                throw ex;
+            }
+
+            stopped.forEach(cluster.stores()::serve);
+            awaitEqual(store);
+            assertEquals("0", store.get("a").text(), "a batch that was reported as not sent");
+
+            return false;
+        }
 
         assertEquals(List.of(), stopped);
         assertEquals(List.of(500L, 1000L, 1500L), durableLines);
         assertEquals("1500", store.get("a").text());
+
+        return true;
     }
 }
