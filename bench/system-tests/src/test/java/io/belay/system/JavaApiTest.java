@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import io.belay.bench.build.GeneratedPage;
 import io.belay.bench.build.Repository;
 import io.belay.client.BelayClient;
-import io.belay.kv.AutoSplitter;
-import io.belay.kv.LockResolver;
-import io.belay.kv.RangeMover;
+import io.belay.journal.CommonPoint;
+import io.belay.journal.EntryOrder;
+import io.belay.journal.ReadLease;
 import io.belay.support.api.Internal;
 import io.belay.support.api.PublicApi;
 import io.belay.transport.Nodes;
@@ -91,7 +91,7 @@ class JavaApiTest
     void shouldFindTypesInEveryPartOfASignature()
     {
         assertEquals(
-            Set.of(AutoSplitter.class, LockResolver.class, RangeMover.class, RetryTimer.class, TransportException.class),
+            Set.of(CommonPoint.class, EntryOrder.class, ReadLease.class, RetryTimer.class, TransportException.class),
             JavaApi.exposedBy(Exposing.class).collect(Collectors.toSet()));
     }
 
@@ -127,10 +127,10 @@ class JavaApiTest
     @Test
     void shouldFindInternalTypesInCodeButNotInProse()
     {
-        assertEquals(List.of(LockResolver.class, RangeMover.class, RetryTimer.class), internalTypesIn("""
-            Nodes call `LockResolver.doWork`.
+        assertEquals(List.of(EntryOrder.class, ReadLease.class, RetryTimer.class), internalTypesIn("""
+            Nodes call `EntryOrder.doWork`.
             ```java
-            new RangeMover(BelayStore.connect("Nodes")); // Nodes
+            new ReadLease(BelayStore.connect("Nodes")); // Nodes
             ```
             ```console
             $ java io.belay.transport.RetryTimer
@@ -182,12 +182,12 @@ class JavaApiTest
 
     interface Inherited
     {
-        List<? extends AutoSplitter> splitters();
+        List<? extends CommonPoint> points();
     }
 
-    abstract static class Exposing<T extends List<RetryTimer>> implements Inherited, Iterable<RangeMover>
+    abstract static class Exposing<T extends List<RetryTimer>> implements Inherited, Iterable<ReadLease>
     {
-        protected abstract T resolve(LockResolver... resolvers) throws TransportException;
+        protected abstract T resolve(EntryOrder... orders) throws TransportException;
 
         abstract Nodes notExposed();
     }

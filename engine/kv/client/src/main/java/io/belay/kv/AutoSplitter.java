@@ -1,7 +1,7 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.HeatConfig;
-import io.belay.support.api.Internal;
+import io.belay.support.api.PublicApi;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Splits shards that are hot or nearly full. Part of {@code belay kv serve}, where it runs beside the owner of the first shard;
  * applications have no use for it. It requests a split as an operator does, so a second splitter can do no harm.
  */
-@Internal
+@PublicApi
 public final class AutoSplitter
 {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(10);

@@ -3,7 +3,7 @@ package io.belay.kv;
 import io.belay.kv.wire.ShardDuties;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
-import io.belay.support.api.Internal;
+import io.belay.support.api.PublicApi;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * The timer only decides when to act. Whether a transaction commits is decided in its primary's log, so any number of resolvers
  * may act at any time. An unavailable shard delays only the locks that it decides.
  */
-@Internal
+@PublicApi
 public final class LockResolver
 {
     /** How long a lock is left to its client. A replica on another node than the owner's waits three times as long. */

@@ -6,7 +6,7 @@ import io.belay.kv.wire.ShardDuties;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ReadMode;
-import io.belay.support.api.Internal;
+import io.belay.support.api.PublicApi;
 
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * in progress, and begins a cancelled one again. The shards reject the steps of a transfer that is over, so a mover that was only
  * slow can do no harm.
  */
-@Internal
+@PublicApi
 public final class RangeMover
 {
     /** How long the map must stay unchanged before a mover takes over from another one. */

@@ -2,6 +2,8 @@ package io.belay.kv.wire;
 
 import java.util.concurrent.TimeUnit;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The settings of a store's load sampler, and of automatic splitting.
  *
@@ -11,6 +13,7 @@ import java.util.concurrent.TimeUnit;
  * @param splitFullPercent the percentage of its capacity at which a shard is split, or 0 for never.
  * @param splitCooldownNs  how long the shards must have been unchanged before a split.
  */
+@PublicApi
 public record HeatConfig(boolean isSampled, int splitLoad, int splitMinutes, int splitFullPercent, long splitCooldownNs)
 {
     /** Samples the load, and never splits. */

@@ -1,5 +1,7 @@
 package io.belay.kv.wire;
 
+import io.belay.support.api.PublicApi;
+
 /**
  * The work that a replica leaves to the lock resolver and the range mover of its process.
  *
@@ -8,6 +10,7 @@ package io.belay.kv.wire;
  * @param hasDecisions whether the shard has decisions to forget.
  * @param needsMover   whether the shard has a shard map with a pending operation.
  */
+@PublicApi
 public record ShardDuties(boolean isOwner, boolean hasLocks, boolean hasDecisions, boolean needsMover)
 {
     /** The duties of a replica that has no work to leave, or is not running. */
