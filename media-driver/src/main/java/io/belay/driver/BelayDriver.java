@@ -118,7 +118,7 @@ public final class BelayDriver implements AutoCloseable
     private static BelayDriver launch(
         final DriverConfig config, final Machine machine, final Runnable onTermination, final Use use)
     {
-        JdkAccess.requireBuffers();
+        JdkAccess.requireAeron();
         Objects.requireNonNull(onTermination, "onTermination");
         final DriverDirectory directory = new DriverDirectory(Path.of(config.directory()));
 

@@ -84,7 +84,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public static AeronStreams connect(
         final Aeron.Context context, final ErrorHandler errorHandler, final DriverListener listener)
     {
-        JdkAccess.requireBuffers();
+        JdkAccess.requireAeron();
         final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
         time.awaitDriver();
 
@@ -108,7 +108,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         final DriverListener listener,
         final LongPredicate shouldKeepWaiting)
     {
-        JdkAccess.requireBuffers();
+        JdkAccess.requireAeron();
         final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
         time.awaitDriver(shouldKeepWaiting);
 
@@ -128,7 +128,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public static AeronStreams connect(
         final String directory, final String clientName, final long timeoutNs, final ErrorHandler errorHandler)
     {
-        JdkAccess.requireBuffers();
+        JdkAccess.requireAeron();
         try
         {
             return connect(daemonContext(directory, clientName), errorHandler, (cause) -> {},

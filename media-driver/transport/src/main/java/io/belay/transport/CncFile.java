@@ -53,7 +53,7 @@ public final class CncFile implements AutoCloseable
             return null;
         }
 
-        JdkAccess.requireBuffers();
+        JdkAccess.requireAeron();
         CncFile file = null;
         try
         {

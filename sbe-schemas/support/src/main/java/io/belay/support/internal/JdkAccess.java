@@ -33,7 +33,13 @@ public final class JdkAccess
         }
     }
 
-    /** Begins a check with the modules that all libraries need. */
+    /** Like {@link #requireBuffers}, for a caller that needs only Aeron. */
+    public static void requireAeron()
+    {
+        new JdkAccess().exported("jdk.internal.misc", DirectBuffer.class).require();
+    }
+
+    /** Begins a check with the modules that all users of markets need. */
     public static JdkAccess modules()
     {
         return new JdkAccess().resolved("org.apache.commons.codec.digest.Blake3");
