@@ -79,10 +79,12 @@ final class CommandReference
             "frugal with fewer than 4 CPUs, otherwise dev" : null;
     }
 
-    /** Returns a command followed by its subcommands at any depth, without hidden ones. */
+    /** Returns a command followed by its subcommands at any depth, without hidden ones and without the crash harness. */
     static Stream<CommandLine> withSubcommands(final CommandLine command)
     {
-        return command.getCommandSpec().usageMessage().hidden() ? Stream.empty() : Stream.concat(
+        final CommandLine.Model.CommandSpec spec = command.getCommandSpec();
+
+        return spec.usageMessage().hidden() || "belay crash".equals(spec.qualifiedName()) ? Stream.empty() : Stream.concat(
             Stream.of(command), command.getSubcommands().values().stream().distinct().flatMap(CommandReference::withSubcommands));
     }
 

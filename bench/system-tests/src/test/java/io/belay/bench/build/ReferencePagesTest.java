@@ -59,7 +59,7 @@ class ReferencePagesTest
             CommandReference.withSubcommands(Belay.commandLine()).skip(1)
                 .map((command) -> "### " + command.getCommandSpec().qualifiedName()).sorted().toList(),
             page.lines().filter((line) -> line.startsWith("### belay ")).sorted().toList());
-        assertTrue(page.contains("belay crash"), "the introduction must mention crash, which is not on this class path");
+        assertTrue(page.contains("belay crash"), "the introduction must mention crash, which no package contains");
     }
 
     private static void assertGenerated(final String name, final String generated) throws IOException
