@@ -40,12 +40,17 @@ with_dependents()
         END { for (i = split(modules, given, " "); i > 0; i--) visit(given[i]) }' | sort
 }
 
-# Prints the files that differ from origin/main, or from the last commit if there is no such branch. Fails outside a git clone.
+base_commit()
+{
+    (cd "$ROOT" && git merge-base HEAD "${BASE_COMMIT:-origin/main}") 2>/dev/null
+}
+
+# Prints the files that differ from the base commit, or from the last commit if there is none. Fails outside a git clone.
 changed_files()
 {
     (
         cd "$ROOT"
-        BASE=$(git merge-base HEAD origin/main) || BASE=HEAD
+        BASE=$(base_commit) || BASE=HEAD
         git diff --name-only --no-renames --relative "$BASE" -- && git ls-files --others --exclude-standard
     ) 2>/dev/null
 }

@@ -148,13 +148,17 @@ show_progress()
     done
 }
 
+# Succeeds if the main sources of the module "$1" use the test jars of other modules.
+needs_test_jars()
+{
+    [ "$1" = bench/jmh ] || [ "$1" = bench/simulator ]
+}
+
 # Builds the module "$1" and its dependencies, without the checks that scripts/test runs.
 build_module()
 {
-    case $1 in
-        bench/jmh | bench/simulator) TESTS=-DskipTests ;; # These depend on the test jars of other modules.
-        *) TESTS=-Dmaven.test.skip=true ;;
-    esac
+    TESTS=-Dmaven.test.skip=true
+    ! needs_test_jars "$1" || TESTS=-DskipTests
     run_build -T 2 -Denforcer.skip "$TESTS" package -pl "$1" -am
 }
 
@@ -224,7 +228,10 @@ require_built()
 # other commands neither wait for it nor download its dependencies. "$1" is the module's directory.
 is_module_built()
 {
-    [ -f "$ROOT/$1/target/.built" ] && ! has_newer_source "$1/target/.built" "$1/pom.xml" "$1/src/main"
+    FIXTURES=
+    ! needs_test_jars "$1" || FIXTURES=$(modules | sed '/^bench/d; s|$|/src/test|')
+    # shellcheck disable=SC2086
+    [ -f "$ROOT/$1/target/.built" ] && ! has_newer_source "$1/target/.built" "$1/pom.xml" "$1/src/main" $FIXTURES
 }
 
 build_module_if_stale()

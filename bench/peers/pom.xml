@@ -217,7 +217,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- BookKeeper needs java.io opened: it uses the raw file descriptor to keep its journal out of the page cache. -->
-          <argLine>${belay.jvm.opens} --add-opens=java.base/java.io=ALL-UNNAMED ${belay.jvm.extra} ${belay.test.compiler}</argLine>
+          <argLine>${belay.jvm.opens} --add-opens=java.base/java.io=ALL-UNNAMED ${belay.jvm.extra} ${belay.test.compiler} -Dsbe.enable.precedence.checks=true</argLine>
         </configuration>
         <executions>
           <execution>

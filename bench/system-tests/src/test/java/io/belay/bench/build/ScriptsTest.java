@@ -506,6 +506,19 @@ class ScriptsTest
         assertEquals(5, builds());
     }
 
+    @Test
+    void shouldRebuildTheSimulatorWhenATestFixtureChanges() throws IOException, InterruptedException
+    {
+        final String simulator = system.project().resolve("scripts/belay-sim").toString();
+        system.file("a/src/test/Fixture.java", "");
+        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(simulator);
+        touch("a/src/test/Fixture.java", 5);
+
+        system.run(simulator);
+
+        assertEquals(2, builds());
+    }
+
     private void touch(final String source, final long seconds) throws IOException
     {
         Files.setLastModifiedTime(

@@ -52,6 +52,26 @@ class TestScriptTest
     }
 
     @Test
+    void shouldFailWhenAReportIsTruncatedOrMissing() throws Exception
+    {
+        report(PASSED, 0);
+        system.file("report.xml", PASSED);
+        assertTrue(run(1, "scripts/test").err().contains("incomplete; is the disk full? a/target/surefire-reports/TEST-A.xml"));
+
+        report(PASSED, 0);
+        system.module("c", "C", "none");
+        assertTrue(run(1, "scripts/test").err().contains("no test ran in c"));
+    }
+
+    @Test
+    void shouldReadTheReportsBeforeAnotherRunCanDeleteThem() throws Exception
+    {
+        system.program("awk", "flock -n target/build.lock sh -c : || echo locked");
+
+        assertTrue(run(0, "scripts/test").out().endsWith("locked\n"));
+    }
+
+    @Test
     void shouldFailCiWhenAToolCannotBeInstalled() throws Exception
     {
         system.program("id", "echo 0").program("apt-get", "case $* in *install*) exit 100 ;; esac");
@@ -90,7 +110,7 @@ class TestScriptTest
         system.program("git", "exit 128");
 
         assertTrue(run(6, "scripts/test", "--changed").err().contains("must be a git clone"));
-        run(0, "scripts/test");
+        assertTrue(run(0, "scripts/test").err().contains("there is no commit origin/main"));
     }
 
     @Test
