@@ -75,6 +75,7 @@ class AllocationTest
     @EnumSource(NodeConfig.Threading.class)
     void shouldAllocateNothingPerAppendOnAnyAgentsThread(final NodeConfig.Threading threading)
     {
+        final Map<Long, String> ofSharedCluster = agents();
         // A large cycle file avoids a roll during the measurement, which would allocate.
         try (Cluster cluster = Cluster.withDriver(directory)
             .with("belay.journal.cycle.length", "64m").with("belay.replica.timeout", "30s")
@@ -87,6 +88,7 @@ class AllocationTest
             final BelayClient client = cluster.connect(ALPHA, (outcome) -> durable += outcome.isDurable() ? 1 : 0);
             final Market market = client.market(BTC);
             final Map<Long, String> agents = agents();
+            agents.keySet().removeAll(ofSharedCluster.keySet());
             assertEquals(4, agents.size(), agents::toString);
             final long[] ids = agents.keySet().stream().mapToLong(Long::longValue).toArray();
 

@@ -29,12 +29,15 @@ class RelaunchTest
 {
     private static final String BTC = "BTC-USD";
 
+    private final List<String> ofEarlierTests = new ArrayList<>();
+
     @TempDir
     private Path directory;
 
     @Test
     void shouldReleaseAllResourcesAfterDriverLoss()
     {
+        ofEarlierTests.addAll(left());
         try (Cluster cluster = Cluster.withoutDriver(directory).with("belay.market.w", "1").with("belay.market.standby", ""))
         {
             for (int round = 0; round < 2; round++)
@@ -122,7 +125,7 @@ class RelaunchTest
     {
         final List<String> left = new ArrayList<>();
         Thread.getAllStackTraces().keySet().stream()
-            .map(Thread::getName)
+            .map((thread) -> thread.getName() + " #" + thread.getId())
             .filter((name) -> name.matches(".*(belay|journal|aeron-client|driver-).*"))
             .forEach(left::add);
         try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"));
@@ -136,6 +139,8 @@ class RelaunchTest
         {
             throw new UncheckedIOException(ex);
         }
+
+        left.removeAll(ofEarlierTests);
 
         return left;
     }

@@ -146,7 +146,7 @@ class AeronReplayTest
 
         assertTrue(err.toString().contains(": --target: 'aeron:udp' has no endpoint"), err.toString());
         assertTrue(err.toString().contains(
-            "'udp:' is not one of: stdout, none, book, aeron:udp?endpoint=HOST:PORT, aeron:ipc"), err.toString());
+            "'udp:' is not one of: stdout, none, aeron:udp?endpoint=HOST:PORT, aeron:ipc, book"), err.toString());
     }
 
     @Test
