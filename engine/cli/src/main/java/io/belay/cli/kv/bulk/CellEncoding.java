@@ -158,14 +158,19 @@ final class CellEncoding
             final int codePoint = text.codePointAt(index);
             if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE)
             {
-                throw new IllegalArgumentException(BadInputException.excerpt(text) + " contains half of a surrogate pair, " +
-                    "which is not a character: remove it, or write the bytes in hexadecimal");
+                throw unpairedSurrogate(text);
             }
 
             index += Character.charCount(codePoint);
         }
 
         return text.getBytes(UTF_8);
+    }
+
+    static IllegalArgumentException unpairedSurrogate(final String text)
+    {
+        return new IllegalArgumentException(BadInputException.excerpt(text) + " contains half of a surrogate pair, " +
+            "which is not a character: remove it, or write the bytes in hexadecimal");
     }
 
     private static String unescape(final String text)

@@ -128,6 +128,11 @@ final class JsonRowReader extends RowReader
         }
         catch (final IOException | IllegalStateException ex)
         {
+            if (String.valueOf(ex.getMessage()).startsWith("Unpaired surrogate")) // Gson has no exception type for this.
+            {
+                throw CellEncoding.unpairedSurrogate(line);
+            }
+
             throw new IllegalArgumentException(BadInputException.excerpt(line) + " is not one valid JSON object: check its " +
                 "quotes and commas, and that the file is complete", ex);
         }

@@ -201,7 +201,7 @@ class RowReaderTest
             {"key":"a","value":14136171125018501210,"expiry":null}
             {"value": 1.50, "key": "b", "other": [{"key": 1}]}\r
 
-            {"key":"c","value":true}
+            {"key":"c","value":true,"ignored":"\\ud800"}
             {"key":"d","value":"x\u2028y"}
             {"keyHex":"41","valueHex":"42","timestamp":"2026-11-21T09:30:00.125Z+7"}""").text());
         assertEquals("7=x", parse("{\"id\":7,\"name\":\"x\"}", "--key-column", "id", "--value-column", "name").text());
