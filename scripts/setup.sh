@@ -199,7 +199,7 @@ build_if_stale()
         return
     fi
 
-    say "building Belay; this takes up to a minute, and happens only on first use or after the sources change"
+    say "building Belay; this takes about a minute, and happens only on first use or after the sources change"
     begin_build
     build_module bench
     end_build
