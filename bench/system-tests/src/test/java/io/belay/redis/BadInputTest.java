@@ -294,6 +294,21 @@ class BadInputTest
     }
 
     @Test
+    void shouldServeASlowReaderOfLargeValuesWithinALowMemoryLimit()
+    {
+        useGateway(gateways.config(PLAIN).memoryBytes(16 * MIB));
+        final String value = "v".repeat(1_000_000);
+        client.expect("SET a " + value, "+OK");
+
+        final RespClient reader = written(request("GET", "a").repeat(40));
+        for (int i = 0; i < 40; i++)
+        {
+            client.expect("SET b 1", "+OK"); // Replies pile up during this round trip.
+            assertEquals(value, reader.read().text());
+        }
+    }
+
+    @Test
     void shouldCloseStalledClientsButNotIdleOrBlockedOnes()
     {
         client.expect("SET a " + "v".repeat(MIB / 2), "+OK");

@@ -26,6 +26,7 @@ final class Connection
     static final int WINDOW = 1_024;
 
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
+    private static final long VALUE_BYTES_MAX = 1 << 20;
     private static final long READ_AHEAD_BYTES = 64 << 10;
 
     /**
@@ -213,7 +214,7 @@ final class Connection
 
     private boolean isUnsentFull()
     {
-        return replies.memoryBytes() >= UNSENT_BYTES_MAX;
+        return replies.memoryBytes() >= Math.min(UNSENT_BYTES_MAX, server.settings.memoryBytes() / 4);
     }
 
     private boolean wantsInput()
@@ -257,6 +258,14 @@ final class Connection
     {
         runtime.add(RedisStatistic.ERROR_REPLIES, '-' == reply[0] ? 1 : 0);
         return reply;
+    }
+
+    /** Raises the weight of a command that returns a value, so that a window of values fits in half the memory limit. */
+    int weightOf(final Command command)
+    {
+        final long valuesMax = Math.max(1, server.settings.memoryBytes() / 2 / VALUE_BYTES_MAX);
+
+        return 1 == command.weight() ? 1 : Math.max(command.weight(), (int)(WINDOW / valuesMax));
     }
 
     /**

@@ -229,7 +229,7 @@ final class Session
 
         // A market keeps the order of its frames, and the lane that of the operations on the store.
         final Object order = command instanceof Command.OnStreams ? arguments.text(1) : lane;
-        final int weight = isPlainSet(command, arguments) ? 1 : command.weight();
+        final int weight = isPlainSet(command, arguments) ? 1 : connection.weightOf(command);
         if (!connection.mayStart(order, weight))
         {
             return false;
