@@ -11,12 +11,14 @@ import io.belay.support.child.ChildProcess;
 
 /**
  * Records the calls of a {@link ClientProgram}, which a test can pause and kill. Each call writes the key {@code a}, whose shard
- * is the primary, and a marker key that no other client writes. The marker reveals the outcome of the call that a kill has ended.
+ * is the primary, and two marker keys that no other client writes. They reveal the outcome of the call that a kill has ended.
  */
 final class ClientProcess implements AutoCloseable
 {
-    /** The name of the marker key. */
+    /** The marker that moves between shards. While it is in the primary shard, it is never locked. */
     static final String MARKER = "z";
+    /** The marker that stays in the second shard, so that each call takes a lock whichever moves have been cancelled. */
+    static final String FIXED_MARKER = "bz";
 
     private static final String KEY = "a";
 
@@ -31,8 +33,8 @@ final class ClientProcess implements AutoCloseable
     {
         void record(final long timestamp)
         {
-            history.add(new Operation(
-                "process", startNs, System.nanoTime(), timestamp, List.of(Step.put(KEY, value), Step.put(MARKER, value))));
+            history.add(new Operation("process", startNs, System.nanoTime(), timestamp,
+                List.of(Step.put(KEY, value), Step.put(FIXED_MARKER, value), Step.put(MARKER, value))));
         }
     }
 
@@ -63,7 +65,7 @@ final class ClientProcess implements AutoCloseable
     void call(final History history)
     {
         pending = new Call(history, "process." + writeCount.get(), System.nanoTime());
-        process.writeLine(String.join(" ", pending.value(), history.key(KEY), history.key(MARKER)));
+        process.writeLine(String.join(" ", pending.value(), history.key(KEY), history.key(FIXED_MARKER), history.key(MARKER)));
         try
         {
             pending.record(Long.parseLong(LineProtocol.await(process, ClientProgram.DONE, ShardedStore.TIMEOUT_NS)));

@@ -32,7 +32,8 @@ final class RecordingClient implements AutoCloseable
 {
     private static final List<String> KEYS = List.of("a", "b", "c");
     private static final String COUNTER = "n";
-    private static final List<String> ALL_KEYS_DESCENDING = List.of(ClientProcess.MARKER, COUNTER, "c", "b", "a");
+    private static final List<String> ALL_KEYS_DESCENDING =
+        List.of(ClientProcess.MARKER, COUNTER, "c", ClientProcess.FIXED_MARKER, "b", "a");
     private static final int PIPELINE_LENGTH = 3;
     /** The failures that promise that nothing was written. Apart from UNKNOWN, any other failure ends the test. */
     private static final Set<Result> WITHOUT_EFFECT = Set.of(Result.NO_OWNER, Result.NO_STORE, Result.CONFLICT);

@@ -243,8 +243,9 @@ final class Workload implements AutoCloseable
 
     private boolean hasClientProcessLock()
     {
-        return locks().stream()
-            .anyMatch((lock) -> new String(lock.key(), UTF_8).startsWith(History.DISTRIBUTED + ClientProcess.MARKER));
+        return locks().stream().map((lock) -> new String(lock.key(), UTF_8)).anyMatch((key) ->
+            key.startsWith(History.DISTRIBUTED + ClientProcess.MARKER) ||
+            key.startsWith(History.DISTRIBUTED + ClientProcess.FIXED_MARKER));
     }
 
     private List<StoreLock> locks()
