@@ -11,6 +11,11 @@
   <artifactId>belay-cli</artifactId>
   <name>Belay :: engine :: cli</name>
 
+  <properties>
+    <!-- No other module can be built while these tests run. -->
+    <belay.test.processes>2</belay.test.processes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>

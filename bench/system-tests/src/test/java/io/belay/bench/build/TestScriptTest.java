@@ -14,12 +14,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code scripts/test} and {@code .ci/run} on a {@link FakeSystem}. */
+@Tag("slow")
 class TestScriptTest
 {
     private static final String PASSED = "<testcase name=\"passes\" classname=\"x.A\" time=\"0.1\"/>\n";
