@@ -4,6 +4,7 @@ import static io.belay.fixture.Cluster.ALPHA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -44,11 +45,14 @@ class UnclosedClientTest
         try (Cluster cluster = Cluster.withDriver(directory))
         {
             cluster.start(ALPHA);
-            final Process program = Child.java(Forgetful.class.getName(), cluster.aeronDirectory()).inheritIO().start();
+            final Path output = directory.resolve("output");
+            final Process program = Child.java(Forgetful.class.getName(), cluster.aeronDirectory())
+                .redirectErrorStream(true).redirectOutput(output.toFile()).start();
             try
             {
                 assertTrue(program.waitFor(30, TimeUnit.SECONDS), "the program did not exit");
-                assertEquals(0, program.exitValue());
+                assertEquals(0, program.exitValue(), Files.readString(output));
+                assertTrue(Files.readAllLines(output).contains(ALPHA), Files.readString(output));
             }
             finally
             {
