@@ -28,7 +28,7 @@ public final class Keyspace
     static final long NO_EXPIRY = Long.MAX_VALUE;
 
     /** The longest frame. The nodes' {@code belay.frame.length.max} may be lower, which the store's client checks. */
-    static final int WRITE_BYTES_MAX = 1 << 20;
+    public static final int WRITE_BYTES_MAX = 1 << 20;
 
     private static final long UNKNOWN_EXPIRY = Long.MIN_VALUE;
 

@@ -5,6 +5,7 @@ import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.Requester;
+import io.belay.redis.keys.Keyspace;
 import io.belay.redis.resp.MalformedRequestException;
 import io.belay.redis.resp.Reply;
 import java.io.IOException;
@@ -26,7 +27,6 @@ final class Connection
     static final int WINDOW = 1_024;
 
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
-    private static final long VALUE_BYTES_MAX = 1 << 20;
     private static final long READ_AHEAD_BYTES = 64 << 10;
 
     /**
@@ -263,7 +263,7 @@ final class Connection
     /** Raises the weight of a command that returns a value, so that a window of values fits in half the memory limit. */
     int weightOf(final Command command)
     {
-        final long valuesMax = Math.max(1, server.settings.memoryBytes() / 2 / VALUE_BYTES_MAX);
+        final long valuesMax = Math.max(1, server.settings.memoryBytes() / 2 / Keyspace.WRITE_BYTES_MAX);
 
         return 1 == command.weight() ? 1 : Math.max(command.weight(), (int)(WINDOW / valuesMax));
     }
