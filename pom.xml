@@ -132,6 +132,13 @@
         <groupId>io.belay</groupId>
         <artifactId>belay-media-driver</artifactId>
         <version>${project.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Only for applications that declare the driver themselves. The client has never provided it. -->
+            <groupId>info.picocli</groupId>
+            <artifactId>picocli</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.belay</groupId>

@@ -28,6 +28,11 @@
       <groupId>io.aeron</groupId>
       <artifactId>aeron-driver</artifactId>
     </dependency>
+    <!-- Not used here. Applications of 0.2.0 got picocli through this POM. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.belay</groupId>
       <artifactId>belay-transport</artifactId>

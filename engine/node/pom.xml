@@ -99,7 +99,6 @@
                   <excludes>
                     <exclude>org.lmdbjava</exclude>
                     <exclude>software.amazon.awssdk</exclude>
-                    <exclude>info.picocli</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

@@ -70,6 +70,8 @@ final class ClassPathCommand implements Callable<Integer>
             addWithDependencies(Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()), jars);
         }
 
+        // No library uses picocli. Manifests list it only for applications of 0.2.0, which did not have this command.
+        jars.removeIf((jar) -> jar.getFileName().toString().startsWith("picocli-"));
         spec.commandLine().getOut().println(jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
         spec.commandLine().getOut().flush();
 

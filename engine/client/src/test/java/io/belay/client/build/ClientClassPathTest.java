@@ -26,6 +26,7 @@ class ClientClassPathTest
             "net/openhft/chronicle/bytes/Bytes.class",
             "net/openhft/chronicle/core/Jvm.class",
             "com/sun/jna/Native.class",
+            "picocli/CommandLine.class",
             "io/belay/journal/Journal.class",
             "io/belay/replication/package-info.class",
             "io/belay/node/package-info.class",
