@@ -137,6 +137,7 @@ show_progress()
     do
         case $LINE in
             "[INFO] Building Belay :: "*]) echo "$LINE" | sed 's/.* :: \(.*\) [0-9][^ ]* *\[\(.*\)\/\(.*\)\]/belay:   \1 (\2 of \3)/' ;;
+            "[INFO] Building Belay "*]) echo "$LINE" | sed 's/.*\[\(.*\)\/\(.*\)\]/belay:   parent (\1 of \2)/' ;;
             "[INFO]"* | "") ;;
             "[WARNING]"*) WARNINGS="$WARNINGS$LINE
 " ;;
