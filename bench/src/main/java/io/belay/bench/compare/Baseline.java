@@ -4,10 +4,13 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.JavaCommand;
+import io.belay.bench.result.SpeedUps;
+import io.belay.bench.run.Findings;
 
 /**
  * Another build of Belay, which runs with the JVM and the JVM flags of this process.
@@ -30,6 +33,21 @@ public record Baseline(Path directory)
             .findFirst()
             .orElseThrow(() -> new LoadException("--baseline: " + named + " does not contain belay.jar and " +
                 "lib/belay-client-*.jar; in a git clone, use --baseline \"$(scripts/baseline)\""));
+    }
+
+    /** Records in each round if this build is not the release to which the targets for speed-ups refer. */
+    public void identify(final Findings found, final int rounds)
+    {
+        if (!isSpeedUpReference())
+        {
+            IntStream.rangeClosed(1, rounds).mapToObj(SpeedUps::otherBaseline).forEach(found::add);
+        }
+    }
+
+    /** Jars do not name their commit, but only one release has both the version 0.2.0 and a key-value store. */
+    boolean isSpeedUpReference()
+    {
+        return Files.exists(directory.resolve("lib/belay-kv-client-0.2.0.jar"));
     }
 
     private static boolean hasClient(final Path lib)

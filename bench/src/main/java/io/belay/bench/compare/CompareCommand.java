@@ -110,6 +110,11 @@ public final class CompareCommand extends GoalBenchmark
             contenders.size(), rounds, chosenSeed, found.directory()));
         Collections.shuffle(contenders, new Random(chosenSeed));
         comparison.run(contenders, 1, rounds);
+        if (null != baseline)
+        {
+            Baseline.in(baseline).identify(found, rounds);
+        }
+
         found.revise(FloorSum::added);
         VariantRatios.lines(found.results()).forEach(found.screen()::line);
         List.of(Goals.EARLY_ACK_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.belay.bench.compare.Baseline;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
@@ -21,7 +22,7 @@ import static io.belay.bench.process.LocalCluster.OWNER;
  * Times {@code files add} of many small files, including the start of its JVM, against another build. Each build runs with
  * its own {@code files run} at the owner. Both use the same pair of nodes.
  */
-record AddPart(int count, JavaCommand baseline) implements Part<FilesFixture>
+record AddPart(int count, Baseline baseline) implements Part<FilesFixture>
 {
     @Override
     public String name()
@@ -42,12 +43,13 @@ record AddPart(int count, JavaCommand baseline) implements Part<FilesFixture>
     {
         machines.start((1L + 2L * rounds) * count * ManyPart.DISK_BYTES_PER_FILE);
         notes.found().describe(name(), machines.settings.describe());
+        baseline.identify(notes.found(), rounds);
         final Path source = ManyPart.writeFiles(machines, count);
         for (int round = 1; round <= rounds; round++)
         {
             for (final boolean isBaseline : List.of(0 == round % 2, 1 == round % 2))
             {
-                final double seconds = isBaseline ? add(machines, baseline, List.of(), source, "baseline-" + round) :
+                final double seconds = isBaseline ? add(machines, baseline.nodes(), List.of(), source, "baseline-" + round) :
                     add(machines, JavaCommand.ofThisProcess(), RunProcesses.FILES_ADD_FLAGS, source, "belay-" + round);
                 notes.figure(isBaseline ? FileGoals.ADD_BASELINE : FileGoals.ADD, round, count / seconds, "files/s",
                     isBaseline ? "files add of the baseline" : "files add");

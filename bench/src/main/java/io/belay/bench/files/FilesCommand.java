@@ -111,7 +111,7 @@ public final class FilesCommand extends PartsBenchmark
             new ManyPart(files, heapMebibytes)));
         if (null != baseline)
         {
-            parts.add(new AddPart(added, Baseline.in(baseline).nodes()));
+            parts.add(new AddPart(added, Baseline.in(baseline)));
         }
 
         parts.add(new RebuildPart(coldTiers, frames));

@@ -69,8 +69,9 @@ public final class FileGoals
     /** Returns the row for adding the given number of small files. */
     public static Goal add(final Results results, final int count)
     {
-        return results.ratio(String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
-            atLeast(3, 10), ADD, ADD_BASELINE);
+        return SpeedUps.goal(results,
+            String.format(Locale.ROOT, "files/s of files add, %,d small files, against the baseline", count),
+            atLeast(3, 10), results.figure(ADD).dividedBy(results.figure(ADD_BASELINE)), Results.NOT_MEASURED);
     }
 
     /**

@@ -168,6 +168,36 @@ class GoalsTest
     }
 
     @Test
+    void shouldEvaluateSpeedUpsOnlyInRoundsWithTheirRelease()
+    {
+        figures.add(SpeedUps.otherBaseline(1));
+        for (final Goal row : speedUpsAfterRound(1, 100))
+        {
+            assertEquals("unknown", row.met(), row::toString);
+            assertTrue(row.note().contains("scripts/baseline 4599dc31"), row::toString);
+        }
+
+        for (final Goal row : speedUpsAfterRound(2, 1.3))
+        {
+            assertEquals("missed", row.met(), row::toString);
+            assertEquals(1.3, row.value(), 1e-9, row::toString);
+        }
+    }
+
+    private List<Goal> speedUpsAfterRound(final int round, final double factor)
+    {
+        rate(Goals.RELEASED_CLIENT, MANY, round, 100 * factor);
+        rate(Goals.BASELINE, MANY, round, 100);
+        rate(Goals.BELAY_MARKETS, MANY, round, 100 * factor);
+        rate(Goals.BASELINE_MARKETS, MANY, round, 100);
+        figures.add(new Figure(FileGoals.ADD, round, 100 * factor, "files/s", ""));
+        figures.add(new Figure(FileGoals.ADD_BASELINE, round, 100, "files/s", ""));
+
+        return List.of(goal("released client"), goal("markets, against the baseline"),
+            FileGoals.add(new Results(measurements, figures, false), 1));
+    }
+
+    @Test
     void shouldEvaluateThreadThatAllocatesMost()
     {
         figure("allocated.client", 1, 0);
