@@ -122,15 +122,16 @@ class ScriptsTest
     void shouldPrintOnlyBuildProgress() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn",
+            "echo '[INFO] Building Belay 0.3.0                              [1/9]'\n" +
             "echo '[INFO] Building Belay :: engine :: client 0.3.0          [4/9]'\n" +
             "echo '[INFO] Building jar: client.jar'\n" +
             "echo '[WARNING] JAR will be empty'\n" + BUILD);
 
         final List<String> lines = system.run(belay, "x").err().lines().toList();
 
-        assertEquals(3, lines.size(), lines::toString);
+        assertEquals(4, lines.size(), lines::toString);
         assertTrue(lines.get(0).startsWith("belay: building"), lines::toString);
-        assertEquals("belay:   client (4 of 9)", lines.get(1));
+        assertEquals(List.of("belay:   parent (1 of 9)", "belay:   client (4 of 9)"), lines.subList(1, 3));
         assertTrue(system.calls().get(0).contains(" -Dmaven.test.skip=true "), "nobody waits for tests to be compiled");
     }
 
