@@ -285,7 +285,7 @@ class EncryptedNodesTest
         final Path lines = Files.writeString(directory.resolve("lines"), "hello\n");
 
         for (final String command : List.of(
-            "append --market BTC-USD --timeout 60s --to alpha=" + clients + " " + lines,
+            "append --market BTC-USD --timeout 60s --connect-timeout 60s --to alpha=" + clients + " " + lines,
             "read --all --limit 1 --from " + cluster.machine(ALPHA).serveReaders()))
         {
             final ProcessBuilder builder = Child.java(Belay.class.getName(), command.split(" ", -1)).redirectErrorStream(true);

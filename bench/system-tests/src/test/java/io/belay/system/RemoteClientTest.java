@@ -222,6 +222,21 @@ class RemoteClientTest
         }
     }
 
+    @Test
+    void shouldWaitForANodeUntilTheConnectTimeout() throws IOException
+    {
+        final Path lines = Files.writeString(directory.resolve("lines"), "buy\n");
+        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()))
+        {
+            final long startNs = System.nanoTime();
+            final CommandRun run = CommandRun.of("append", "--market", BTC, "--aeron-dir", driver.aeronDirectoryName(),
+                "--remote", "--connect-timeout", "7s", lines.toString());
+
+            assertEquals(ExitCodes.UNREACHABLE, run.code(), run::err);
+            assertTrue(System.nanoTime() - startNs >= TimeUnit.SECONDS.toNanos(7), run::err);
+        }
+    }
+
     /** The client launches its own driver. */
     @Test
     void shouldAppendFromAMachineWithoutADriver() throws IOException
@@ -229,15 +244,9 @@ class RemoteClientTest
         startBeta();
         cluster.start(ALPHA).awaitLive(BTC);
         final Path lines = Files.writeString(directory.resolve("lines"), "buy\n");
-        Child append;
-        do
-        {
-            append = Child.belayWithoutDriver(directory.resolve("nowhere"), "append", "--market", BTC,
-                "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
-            nodes.add(append);
-        }
-        while (ExitCodes.UNREACHABLE == append.awaitExit()); // The command's timeout of five seconds may expire on a busy
-                                                             // machine.
+        final Child append = Child.belayWithoutDriver(directory.resolve("nowhere"), "append", "--market", BTC,
+            "--connect-timeout", "60s", "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
+        nodes.add(append);
 
         assertEquals(ExitCodes.OK, append.awaitExit(), append::output);
         assertTrue(append.output().contains("DURABLE"), append::output);

@@ -98,6 +98,8 @@ class BelayTest
         {
             assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " leaves no time for an outcome",
                 "append", "--market", "A", "--timeout", timeout);
+            assertRefusal(ExitCodes.USAGE, "--connect-timeout must be greater than zero",
+                "append", "--market", "A", "--connect-timeout", timeout);
         }
 
         assertRefusal(ExitCodes.USAGE, "'--limit': '5/s' is not a whole number", "read", "--limit", "5/s");

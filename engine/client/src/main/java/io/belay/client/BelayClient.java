@@ -198,13 +198,12 @@ public final class BelayClient implements AutoCloseable
     private static BelayClient create(final Context context)
     {
         final Context settings = context.copy();
-        final long startNs = System.nanoTime();
         if (settings.isRemote)
         {
             final BelayDriver driver = null != settings.streams ? null : launchDriverIfNeeded(settings);
             try
             {
-                return connectAnywhere(settings, driver, null == context.idleStrategy, startNs);
+                return connectAnywhere(settings, driver, null == context.idleStrategy);
             }
             catch (final RuntimeException ex)
             {
@@ -213,6 +212,7 @@ public final class BelayClient implements AutoCloseable
             }
         }
 
+        final long startNs = System.nanoTime();
         final NodeSearch search = new NodeSearch(
             settings.aeronDirectoryName, settings.streams, settings.node, settings.connectTimeoutNs, settings.errorHandler);
         DriverNodes nodes = null;
@@ -260,8 +260,9 @@ public final class BelayClient implements AutoCloseable
 
     /** Connects to a local node if there is one, and otherwise to a node on another machine. */
     private static BelayClient connectAnywhere(
-        final Context settings, final BelayDriver driver, final boolean usesNodeIdleStrategy, final long startNs)
+        final Context settings, final BelayDriver driver, final boolean usesNodeIdleStrategy)
     {
+        final long startNs = System.nanoTime();
         final ClientCore clientCore;
         final ReachableNodes nodes;
         try
@@ -922,7 +923,8 @@ public final class BelayClient implements AutoCloseable
 
         /**
          * Sets how long {@link BelayClient#connect} and {@link BelayClient#market} may block. The first connect in a process
-         * takes about half a second of CPU time, so raise the timeout if dozens of processes start together on few CPUs.
+         * takes about half a second of CPU time, so raise the timeout if dozens of processes start together on few CPUs. If the
+         * client launches its own media driver, the timeout starts when that driver is running.
          *
          * @param timeoutNs the timeout in nanoseconds. The default is 5 seconds.
          * @return this context.

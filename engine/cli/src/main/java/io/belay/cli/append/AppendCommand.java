@@ -84,6 +84,11 @@ public final class AppendCommand implements Callable<Integer>
             "embedded in the node.")
     private String timeout;
 
+    @Option(names = "--connect-timeout", paramLabel = "DURATION", defaultValue = "5s",
+        description = "How long to wait for a node, and then for the market's owner, before sending the first line (default: " +
+            "${DEFAULT-VALUE}).")
+    private String connectTimeout;
+
     @Option(names = "--stop",
         description = "Stop at the first line that is not DURABLE (default: continue, and print one outcome per line).")
     private boolean stopsOnFailure;
@@ -111,6 +116,7 @@ public final class AppendCommand implements Callable<Integer>
         final BelayClient.Context context = new BelayClient.Context()
             .clientName("belay-append")
             .aeronDirectoryName(aeronDirectory)
+            .connectTimeoutNs(connectTimeoutNs())
             .outcomeTimeoutNs(ChangeOptions.timeoutNs(spec, timeout, "leaves no time for an outcome"));
         if (null != nodeName)
         {
@@ -130,6 +136,17 @@ public final class AppendCommand implements Callable<Integer>
             return new LineAppender(client, printer, spec.commandLine().getErr(), stopsOnFailure)
                 .run(marketName, new ByteLineReader(input, client.frameLengthMax()));
         }
+    }
+
+    private long connectTimeoutNs()
+    {
+        final long timeoutNs = ChangeOptions.durationNs(spec, "--connect-timeout", connectTimeout);
+        if (timeoutNs <= 0)
+        {
+            throw new ParameterException(spec.commandLine(), "--connect-timeout must be greater than zero");
+        }
+
+        return timeoutNs;
     }
 
     private void configureRemoteNodes(final BelayClient.Context context)
