@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** One store on three markets, from its first split until it is merged again, with real nodes and replicas. */
@@ -189,9 +189,10 @@ class ShardedStoreTest
         final List<String> accounts = List.of("a", "h", "p", "w");
         accounts.forEach((account) -> store.put(account, "100"));
         final AtomicBoolean isDone = new AtomicBoolean();
-        final List<Long> sums = new ArrayList<>();
+        final List<Long> tickets = new ArrayList<>();
+        final List<Answer> answers = new ArrayList<>();
         final BelayStore counter =
-            cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> sums.add(answer.sum())));
+            cluster.stores().connect(cluster.stores().context(STORE).answerHandler((answer) -> answers.add(answer.copy())));
         final BelayStore bank = cluster.stores().connect(STORE);
         final BelayStore auditor = cluster.stores().connect(STORE);
         final Random random = new Random(1);
@@ -200,7 +201,7 @@ class ShardedStoreTest
             () ->
             {
                 // The transfers set the pace, because a counter at full speed would leave this small store no history.
-                IntStream.range(0, 16).forEach((i) -> StoreCalls.submit(counter, () -> counter.submit(increment)));
+                IntStream.range(0, 16).forEach((i) -> tickets.add(StoreCalls.submit(counter, () -> counter.submit(increment))));
                 counter.await(0);
                 bank.transaction((transaction) -> List.of(-1, 1).forEach((amount) ->
                 {
@@ -220,9 +221,25 @@ class ShardedStoreTest
 
         clients.forEach(CompletableFuture::join);
         StoreCalls.awaitResponses(counter);
-        assertEquals(LongStream.rangeClosed(1, sums.size()).boxed().toList(), sums);
+        assertAppliedOnceAndInOrder(tickets, answers);
+        assertEquals(Integer.toString(tickets.size()), store.get("zz").text());
         Await.until("no lock is left",
             () -> Stream.of(STORE, "third").allMatch((shard) -> store.shards().locks(shard).isEmpty()));
+    }
+
+    /** Responses can arrive in any order, so only the sums show the order in which the increments took effect. */
+    private static void assertAppliedOnceAndInOrder(final List<Long> tickets, final List<Answer> answers)
+    {
+        assertEquals(tickets.size(), answers.size(), "the number of responses");
+        final List<Answer> sorted = answers.stream().sorted(Comparator.comparingLong(Answer::ticket)).toList();
+        for (int i = 0; i < sorted.size(); i++)
+        {
+            final Answer answer = sorted.get(i);
+            final String increment = "increment " + (i + 1) + " of " + tickets.size() + " (" + answer + ")";
+            assertEquals(tickets.get(i), answer.ticket(), "the ticket of " + increment);
+            assertEquals(Result.DONE, answer.result(), "the result of " + increment);
+            assertEquals(i + 1, answer.sum(), "the sum of " + increment);
+        }
     }
 
     private static void repeat(final Runnable step, final AtomicBoolean isDone)

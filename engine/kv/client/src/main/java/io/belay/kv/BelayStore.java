@@ -455,7 +455,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     /**
      * Submits a batch without waiting for its result. <b>Call {@link #await} afterwards:</b> submitted batches are buffered so
      * that up to 64 can share a frame, and that call sends them and delivers their responses to the
-     * {@linkplain Context#answerHandler answer handler}.
+     * {@linkplain Context#answerHandler answer handler}. Responses can arrive in any order: match them by {@link Answer#ticket}.
      * <p>
      * Each batch is a separate command. This client's commands take effect in the order of submission, also across a
      * failover. A command that fails does not stop later ones. If its result is {@link Result#UNKNOWN}, it may still take effect

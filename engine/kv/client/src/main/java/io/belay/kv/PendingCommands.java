@@ -613,7 +613,7 @@ final class PendingCommands implements LogAppender.Listener
         }
     }
 
-    /** A response waits for its W, and behind others that do, so that the handler receives responses in order. */
+    /** A response waits for its W, and behind others that do, so that this wait does not reorder responses. */
     private void onDecided(final PendingCommand slot, final long nowNs)
     {
         dueCount -= slot.isDue ? 1 : 0;

@@ -351,6 +351,43 @@ class CommandOrderTest implements LogAppender
     }
 
     @Test
+    void shouldApplyCommandsInOrderAlthoughALaterResponseOvertakesALostOne()
+    {
+        send(put);
+        commit(inFlight.remove(0), 2);
+        responses.clear(); // The replica does not know yet that the client has selected it.
+        send(put);
+        settle();
+
+        commands.onApplied(txid);
+        settle();
+
+        assertEquals(List.of(1L, 2L), applied);
+        assertEquals(List.of(2L, 1L), answers.stream().map(Answer::ticket).toList());
+        answers.forEach((answer) -> assertEquals(commitTimestamps.get(answer.ticket()), answer.timestamp()));
+    }
+
+    @Test
+    void shouldReleaseRedirectedCommandsInOrderAlthoughAResponseIsLost()
+    {
+        IntStream.range(0, 3).forEach((i) -> send(put));
+        inFlight.forEach((frame) -> report(frame, ++txid, 2));
+        respond(inFlight.get(0).attempts.get(0), ResultCode.WRONG_SHARD, clock);
+        respond(inFlight.get(2).attempts.get(0), ResultCode.WRONG_SHARD, clock);
+        inFlight.clear();
+        deliver(outcomes);
+        assertEquals(List.of(), answers, "the third command would reach the next shard before the second");
+
+        commands.onApplied(txid);
+        commands.doWork(nowNs);
+        assertEquals(List.of(new Attempt(2, 100, 2, 1, 100)), inFlight.get(0).attempts);
+        respond(inFlight.get(0).attempts.get(0), ResultCode.WRONG_SHARD, clock);
+        commands.doWork(nowNs);
+
+        assertEquals(List.of(1L, 2L, 3L), answers.stream().filter((answer) -> answer.isRedirected).map(Answer::ticket).toList());
+    }
+
+    @Test
     void shouldKnowThatACommandThatWasOutOfOrderHasChangedNothing()
     {
         send(put);
