@@ -102,7 +102,7 @@ public final class CyclePreparer implements AutoCloseable
      */
     public boolean doWork(final int bytes)
     {
-        return !ready && fill(bytes, false);
+        return !ready && fill(bytes, false, true);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class CyclePreparer implements AutoCloseable
     public boolean catchUp(final HousekeepingThrottle housekeepingThrottle)
     {
         return !ready && housekeepingThrottle.isBehind(doneBytes() + cycleBytes / LAG_DIVISOR) &&
-            fill(HousekeepingThrottle.LARGE_BYTES, true);
+            fill(HousekeepingThrottle.LARGE_BYTES, true, true);
     }
 
     private synchronized int doneBytes()
@@ -190,7 +190,7 @@ public final class CyclePreparer implements AutoCloseable
     {
         while (!ready)
         {
-            if (!fill(FSYNC_INTERVAL_BYTES, isUrgent))
+            if (!fill(FSYNC_INTERVAL_BYTES, isUrgent, false))
             {
                 return false;
             }
@@ -199,7 +199,8 @@ public final class CyclePreparer implements AutoCloseable
         return true;
     }
 
-    private synchronized boolean fill(final int bytes, final boolean isUrgent)
+    /** Only background work yields. On a busy machine each yield costs a time slice, which adds up to seconds for a file. */
+    private synchronized boolean fill(final int bytes, final boolean isUrgent, final boolean isBackground)
     {
         if (ready || ioRetry.isBackingOff())
         {
@@ -228,7 +229,10 @@ public final class CyclePreparer implements AutoCloseable
                 final int length = zeros.remaining();
                 disk.write(fillingPath, filling, zeros, filledBytes);
                 filledBytes += length;
-                BackgroundThread.yieldCpu();
+                if (isBackground)
+                {
+                    BackgroundThread.yieldCpu();
+                }
             }
 
             if (zeroBytes == filledBytes || filledBytes - fsyncedBytes >= FSYNC_INTERVAL_BYTES)
