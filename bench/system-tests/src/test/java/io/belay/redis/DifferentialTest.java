@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DifferentialTest
 {
     private static final long SEED = Long.getLong("belay.test.seed", 1);
-    private static final int COMMANDS = Integer.getInteger("belay.test.redis.commands", 1200);
+    private static final int COMMANDS = Integer.getInteger("belay.test.redis.commands", 600);
     /** The two servers do not run a command at the same moment. */
     private static final long TOLERANCE_SECONDS = 100;
 

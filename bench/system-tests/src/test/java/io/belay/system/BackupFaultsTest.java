@@ -122,10 +122,10 @@ class BackupFaultsTest
         expect(2, "no cold tier is configured: use --from", belay("files", "check"));
         expect(6, "contains no market", check());
         cluster.startNodes();
-        final Child process = cluster.files().startInChild(ALPHA);
+        final BackgroundCommand process = cluster.files().start(ALPHA);
         awaitStored(BTC, cluster.market(BTC).append(ALPHA, 100, 100));
         awaitStored(QUIET, 0);
-        process.terminate();
+        process.close();
         expect(0, "ok BTC-USD firstTxid=1 lastTxid=100 ", check("--deep"));
         expect(0, "{\"kind\":\"summary\",\"markets\":2,", check("--format", "json"));
         expect(1, "broken ETH-USD", check("-Dbelay.markets=ETH-USD"));
@@ -273,14 +273,14 @@ class BackupFaultsTest
     {
         cluster.with(FilesKeys.MARKET, QUIET);
         cluster.startNodes();
-        final Child process = cluster.files().startInChild(ALPHA);
+        final BackgroundCommand process = cluster.files().start(ALPHA);
         expect(0, "", cluster.files().command(ALPHA, "add", Files.writeString(directory.resolve("rate"), "1.08"),
             Files.writeString(directory.resolve("old"), "0.9"), Files.createFile(directory.resolve("empty"))));
         expect(0, "files=3 ", cluster.files().command(ALPHA, "pull"));
         expect(0, "", cluster.files().command(ALPHA, "rm", "old"));
         awaitPoint(QUIET, (point) -> RecoveryPoint.State.OK == point.state() && 4 == point.txid() && 0 == point.pendingSinceMs());
         awaitStored(BTC, 0);
-        process.terminate();
+        process.close();
         expect(2, "is not running here", cluster.files().command(ALPHA, "rm", "other"));
         final String setting = "-D" + FilesKeys.MARKET + "=" + QUIET;
         Files.deleteIfExists(announcedObject("0.9"));
@@ -319,8 +319,8 @@ class BackupFaultsTest
             assertEquals(60, drill.market(BTC).append(ALPHA, 50, 100));
             for (final String node : List.of(ALPHA, BETA))
             {
-                drill.files().startInChild(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal")
-                    .terminate();
+                drill.files().start(node).awaitLine("belay: cold tier: retrying after error: this cluster is a rehearsal")
+                    .close();
             }
 
             awaitStored(BTC, cluster.market(BTC).append(ALPHA, 5, 100));
@@ -349,9 +349,9 @@ class BackupFaultsTest
         final long objects = objectCount();
         cluster.start(ALPHA);
         cluster.alpha().awaitOwner(BTC, 2);
-        final Child owner = cluster.files().startInChild(ALPHA);
+        final BackgroundCommand owner = cluster.files().start(ALPHA);
         Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(cluster.beta()));
-        owner.terminate();
+        owner.close();
         Files.delete(first(".origin"));
 
         standby.awaitLine("belay: cold tier: market 'BTC-USD' can be rebuilt again");

@@ -213,7 +213,8 @@ class PublishedFilesTest
     {
         addAtAlpha(cluster.files()::startInChild).kill();
 
-        expect(1, "missing=2 running=true caughtUp=true complete=false", cluster.files().command(BETA, "pull"));
+        expect(1, "missing=2 running=true caughtUp=true complete=false",
+            cluster.files().command(BETA, "pull", "-Dbelay.files.pull.timeout=1s"));
         expect(0, "missing name=\"rates/2026/ticks\"", cluster.files().command(BETA, "list"));
 
         cluster.files().start(BETA, "-Dbelay.files.dir=" + directory.resolve("elsewhere"));

@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
 import io.belay.clock.Hlc;
+import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Pin;
 import io.belay.node.RunningNode;
-import io.belay.support.child.Jvm;
 import io.belay.system.CommandRun;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -306,8 +306,8 @@ class KvFeaturesCommandTest
 
     private static Process startWatch(final String key, final Path err) throws IOException
     {
-        final Process process = new ProcessBuilder(Jvm.small(Belay.class, arguments(STORE, "watch", key, "--after", now(),
-            "--timeout", "60s"))).redirectError(err.toFile()).start();
+        final Process process = Child.java(Belay.class.getName(), arguments(STORE, "watch", key, "--after", now(),
+            "--timeout", "60s")).redirectError(err.toFile()).start();
         PROCESSES.add(process);
 
         return process;
