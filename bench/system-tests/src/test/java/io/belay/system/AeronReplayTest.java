@@ -25,11 +25,11 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.belay.cli.Belay;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.fixture.Child;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
-import io.belay.support.child.Jvm;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import io.belay.wire.Crc32c;
@@ -287,11 +287,10 @@ class AeronReplayTest
         journal(3, 10);
         final Path words = directory.resolve("words");
         final Path figures = directory.resolve("figures");
-        final List<String> command = Jvm.small(Belay.class,
+        final ProcessBuilder replay = Child.java(Belay.class.getName(),
             "replay", directory.resolve("journal").toString(), "--target", "aeron:ipc",
             "--aeron-dir", driver.aeronDirectoryName());
-        final Process process = new ProcessBuilder(command)
-            .redirectError(words.toFile()).redirectOutput(figures.toFile()).start();
+        final Process process = replay.redirectError(words.toFile()).redirectOutput(figures.toFile()).start();
         try
         {
             Await.until("words", () -> read(words).contains("waiting for a subscriber"), () -> read(words));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.belay.fixture.ClassArchive;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
 import io.belay.transport.UdpPorts;
@@ -76,7 +77,8 @@ final class Terminal implements AutoCloseable
         environment.keySet().retainAll(List.of("PATH"));
         environment.merge("PATH", directory.resolve("bin").toString(), (path, bin) -> bin + File.pathSeparator + path);
         environment.putAll(Map.of(
-            "HOME", directory.toString(), "CHECKOUT", root.toString(), "JAVA", Jvm.JAVA, "JAVA_OPTS", QUICK_START_FLAGS));
+            "HOME", directory.toString(), "CHECKOUT", root.toString(), "JAVA", Jvm.JAVA, "JAVA_OPTS", QUICK_START_FLAGS,
+            "JVM_OPTS", ClassArchive.flagsForJar(root.resolve("bench/target/belay/belay.jar"))));
         shell = ChildProcess.start("bash", builder, ChildProcess.END, null, null);
     }
 
