@@ -80,8 +80,10 @@
     <belay.module/>
     <!-- Tests run in Turkish with Arabic digits, to verify that output does not depend on the locale. -->
     <belay.test.language>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab</belay.test.language>
-    <!-- Most tests are too short to repay the cost of the C2 compiler, and most methods run too rarely even for C1. -->
-    <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC</belay.test.compiler>
+    <!-- Most tests are too short to repay the cost of the C2 compiler. Without C2, the default code cache is too small. -->
+    <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</belay.test.compiler>
+    <!-- The JVM flag for huge pages. scripts/test sets it where the kernel offers them. -->
+    <belay.test.pages/>
     <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
          process. -->
     <belay.test.processes>1</belay.test.processes>
@@ -527,7 +529,7 @@
           <runOrder>alphabetical</runOrder>
           <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
                setting. -->
-          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
+          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.pages} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
           <properties>
             <!-- On a separate thread, even a test that ignores interrupts times out. Only classes that ask for it run in
                  parallel. -->

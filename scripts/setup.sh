@@ -110,15 +110,19 @@ first_available()
     done
 }
 
+# Prints the JVM flag for huge pages if the kernel offers them on request. They save page faults, but elsewhere the JVM warns.
+huge_pages_flag()
+{
+    ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || echo -XX:+UseTransparentHugePages
+}
+
 # Runs Maven with the selected Java, without prompts, colours or progress bars. The C2 compiler is disabled because a build is too
 # short to repay its cost, which halves the CPU time of javac. The initial heap is enlarged because a small one spends a tenth of
-# that time on garbage collection. Huge pages save page faults, but the JVM warns where the kernel has none.
+# that time on garbage collection.
 run_maven()
 {
-    HUGE_PAGES=
-    ! grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled || HUGE_PAGES=-XX:+UseTransparentHugePages
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
-        -XX:ReservedCodeCacheSize=128m $HUGE_PAGES ${MAVEN_OPTS:-}" \
+        -XX:ReservedCodeCacheSize=128m $(huge_pages_flag) ${MAVEN_OPTS:-}" \
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") "$MAVEN" -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
@@ -172,7 +176,7 @@ has_newer_source()
 {
     BUILT=$1
     shift
-    [ -n "$(cd "$ROOT" && find pom.xml .mvn ./*/pom.xml ./*/src/main engine/kv/*/pom.xml engine/kv/*/src/main "$@" \
+    [ -n "$(cd "$ROOT" && find pom.xml .mvn ./*/pom.xml ./*/src/main engine/*/*/pom.xml engine/kv/*/src/main "$@" \
         $(for LAYER in sbe-schemas journal media-driver engine; do echo "$LAYER"/*/pom.xml "$LAYER"/*/src/main; done) \
         -newer "$BUILT" -print -quit 2>/dev/null)" ]
 }

@@ -16,7 +16,7 @@ final class CrashEnvironment implements AutoCloseable
 {
     /** Flags for a small JVM that starts quickly. */
     static final List<String> JVM_FLAGS = List.of(
-        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m",
+        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=2", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m",
         "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash");
 
     private final Settings settings;

@@ -26,7 +26,7 @@ public final class Jvm
         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
     private static final List<String> SMALL_FLAGS = List.of(
-        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=5", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData",
+        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=2", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData",
         "-ea:io.belay...");
     private static final String INHERITED_PROPERTIES =
         "chronicle\\..*|sbe\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
