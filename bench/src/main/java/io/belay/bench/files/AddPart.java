@@ -41,9 +41,9 @@ record AddPart(int count, Baseline baseline) implements Part<FilesFixture>
     public void measure(final FilesFixture machines, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
+        baseline.identify(notes.found(), rounds);
         machines.start((1L + 2L * rounds) * count * ManyPart.DISK_BYTES_PER_FILE);
         notes.found().describe(name(), machines.settings.describe());
-        baseline.identify(notes.found(), rounds);
         final Path source = ManyPart.writeFiles(machines, count);
         for (int round = 1; round <= rounds; round++)
         {

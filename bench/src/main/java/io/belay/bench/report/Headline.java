@@ -28,11 +28,13 @@ record Headline(String text, String details, boolean isGood)
         final List<Goal> missed = goals.stream().filter((each) -> Goal.MISSED.equals(each.met())).toList();
         final long aims = goals.stream().filter((each) -> Goal.AIM.equals(each.met())).count();
         final long musts = goals.stream().filter((each) -> Goal.MUST.equals(each.met())).count();
-        final long unknown = goals.size() - missed.size() - aims - musts;
+        final long inapplicable = goals.stream().filter((each) -> !each.isApplicable()).count();
+        final long unknown = goals.size() - missed.size() - aims - musts - inapplicable;
         final long unevaluated = goals.stream().filter((each) -> Goal.UNKNOWN.equals(each.met()) && each.rounds() > 0).count();
         final String text = (aims + musts) + " of " + goals.size() + " goals met, " +
             (0 == aims ? "none" : aims) + " at the aim" +
             (missed.isEmpty() ? "" : "; " + missed.size() + " missed") +
+            (0 == inapplicable ? "" : "; " + inapplicable + " not applicable to this baseline") +
             (0 == unevaluated ? "" : "; " + unevaluated + " not evaluated in a quick run") +
             (unknown == unevaluated ? "." : "; " + (unknown - unevaluated) + " not measured.");
 

@@ -11,7 +11,8 @@ package io.belay.bench.result;
  * @param must          the target, which has to be reached.
  * @param aim           the stretch goal.
  * @param lowerIsBetter whether {@code must} and {@code aim} are upper bounds.
- * @param met           "aim", "must", "missed", or "unknown" if nothing could be measured or the run was a quick one.
+ * @param met           "aim", "must", "missed", or "unknown" if nothing could be measured, the run was a quick one, or the
+ *                      target does not apply.
  * @param note          explains why the row is missed or unknown, or what its value excludes; may be null.
  */
 public record Goal(
@@ -38,6 +39,12 @@ public record Goal(
     public boolean isMet()
     {
         return MUST.equals(met) || AIM.equals(met);
+    }
+
+    /** Returns false if the target refers to another baseline than the one that was measured. It is then "unknown". */
+    public boolean isApplicable()
+    {
+        return !SpeedUps.NOT_APPLICABLE.equals(note);
     }
 
     /** Returns this row with a different outcome and with the text added to its note. */

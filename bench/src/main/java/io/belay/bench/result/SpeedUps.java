@@ -14,6 +14,9 @@ public final class SpeedUps
     private static final String RELEASE = "4599dc31";
     private static final String OTHER_BASELINE = "baseline.other";
 
+    /** The note of a target that was measured only against another baseline. */
+    static final String NOT_APPLICABLE = "applies only to --baseline \"$(scripts/baseline " + RELEASE + ")\"";
+
     private SpeedUps()
     {
     }
@@ -29,7 +32,6 @@ public final class SpeedUps
         final Map<Integer, Double> counted = new TreeMap<>(ratios.values());
         final boolean hasOther = counted.keySet().removeAll(results.figure(OTHER_BASELINE).values().keySet());
 
-        return results.goal(name, "x", bounds, new PerRound(counted),
-            hasOther ? "applies only to --baseline \"$(scripts/baseline " + RELEASE + ")\"" : missing);
+        return results.goal(name, "x", bounds, new PerRound(counted), hasOther ? NOT_APPLICABLE : missing);
     }
 }

@@ -146,8 +146,8 @@ public final class Findings
     }
 
     /**
-     * Returns whether nothing has failed and all goals are met. A quick run evaluates only the goals of correctness, so it passes
-     * if no goal is missed and no request has failed.
+     * Returns whether nothing has failed and all applicable goals are met. A quick run evaluates only the goals of correctness,
+     * so it passes if no goal is missed and no request has failed.
      */
     public boolean passes(final List<Goal> goals)
     {
@@ -157,7 +157,7 @@ public final class Findings
                 measurements.stream().allMatch((each) -> 0 == each.failed());
         }
 
-        return failures.isEmpty() && goals.stream().allMatch(Goal::isMet);
+        return failures.isEmpty() && goals.stream().filter(Goal::isApplicable).allMatch(Goal::isMet);
     }
 
     /** Replaces all measurements with a version that can be computed only at the end of the run. Prints nothing. */

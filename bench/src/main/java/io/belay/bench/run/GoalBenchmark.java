@@ -14,8 +14,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     footerHeading = "%nExit status:%n",
     footer = {
-        "  0 every target (the `must` column) was met, 1 a target was missed or could not",
-        "  be measured, 2 usage error, 6 cannot run on this machine, 70 internal error.",
+        "  0 every applicable target (the `must` column) was met, 1 a target was missed",
+        "  or could not be measured, 2 usage error, 6 cannot run on this machine,",
+        "  70 internal error.",
         "  With --quick, speed and resource targets are not evaluated: 1 means that the",
         "  run or a correctness check failed."
     })

@@ -13,6 +13,7 @@ import io.belay.bench.result.FileGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
+import io.belay.bench.result.SpeedUps;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The exit code of a benchmark with one goal of speed and one of correctness. */
+/** The exit code of a benchmark with one goal of speed, one of correctness, and optionally a speed-up. */
 class GoalBenchmarkTest
 {
     private final StringWriter out = new StringWriter();
@@ -32,6 +33,8 @@ class GoalBenchmarkTest
     private int missingFiles;
     private int failedRequests;
     private boolean isBroken;
+    private boolean hasSpeedUp;
+    private boolean isOtherBaseline;
 
     @Command(name = "fake")
     private final class Fake extends GoalBenchmark
@@ -52,7 +55,21 @@ class GoalBenchmarkTest
                 }
             });
 
-            return conclude(found, 1, List.of(FileGoals.pull(found.results(), 1), FileGoals.many(found.results(), 9, 32)));
+            if (isOtherBaseline)
+            {
+                found.add(SpeedUps.otherBaseline(1));
+            }
+
+            final List<Goal> goals =
+                new ArrayList<>(List.of(FileGoals.pull(found.results(), 1), FileGoals.many(found.results(), 9, 32)));
+            if (hasSpeedUp)
+            {
+                found.figure(FileGoals.ADD, 1, 100, "files/s", "add");
+                found.figure(FileGoals.ADD_BASELINE, 1, 100, "files/s", "add of the baseline");
+                goals.add(FileGoals.add(found.results(), 1));
+            }
+
+            return conclude(found, 1, goals);
         }
     }
 
@@ -98,6 +115,21 @@ class GoalBenchmarkTest
         assertEquals(1, run(), out::toString);
         assertEquals(1, run("--quick"), out::toString);
         assertTrue(out.toString().contains("not measured, peer: it did not start"), out::toString);
+    }
+
+    @Test
+    void shouldIgnoreOnlyTheTargetsThatReferToAnotherBaseline() throws IOException
+    {
+        hasSpeedUp = true;
+        assertEquals(1, run(), out::toString);
+        assertEquals(List.of("aim", "aim", "missed"), outcomes());
+
+        isOtherBaseline = true;
+        assertEquals(0, run(), out::toString);
+        assertEquals(List.of("aim", "aim", "unknown"), outcomes());
+
+        pullSeconds = 10;
+        assertEquals(1, run(), out::toString);
     }
 
     private List<String> outcomes() throws IOException
