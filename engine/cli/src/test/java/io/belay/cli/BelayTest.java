@@ -98,7 +98,7 @@ class BelayTest
         {
             assertRefusal(ExitCodes.USAGE, "--timeout=" + timeout + " leaves no time for an outcome",
                 "append", "--market", "A", "--timeout", timeout);
-            assertRefusal(ExitCodes.USAGE, "--connect-timeout must be greater than zero",
+            assertRefusal(ExitCodes.USAGE, "--connect-timeout=" + timeout + " must be greater than zero",
                 "append", "--market", "A", "--connect-timeout", timeout);
         }
 

@@ -116,7 +116,7 @@ public final class AppendCommand implements Callable<Integer>
         final BelayClient.Context context = new BelayClient.Context()
             .clientName("belay-append")
             .aeronDirectoryName(aeronDirectory)
-            .connectTimeoutNs(connectTimeoutNs())
+            .connectTimeoutNs(ChangeOptions.timeoutNs(spec, "--connect-timeout", connectTimeout, "must be greater than zero"))
             .outcomeTimeoutNs(ChangeOptions.timeoutNs(spec, timeout, "leaves no time for an outcome"));
         if (null != nodeName)
         {
@@ -136,17 +136,6 @@ public final class AppendCommand implements Callable<Integer>
             return new LineAppender(client, printer, spec.commandLine().getErr(), stopsOnFailure)
                 .run(marketName, new ByteLineReader(input, client.frameLengthMax()));
         }
-    }
-
-    private long connectTimeoutNs()
-    {
-        final long timeoutNs = ChangeOptions.durationNs(spec, "--connect-timeout", connectTimeout);
-        if (timeoutNs <= 0)
-        {
-            throw new ParameterException(spec.commandLine(), "--connect-timeout must be greater than zero");
-        }
-
-        return timeoutNs;
     }
 
     private void configureRemoteNodes(final BelayClient.Context context)

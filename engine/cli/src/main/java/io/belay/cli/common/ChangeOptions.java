@@ -67,10 +67,16 @@ public final class ChangeOptions
     /** Parses the {@code --timeout} option of any command. Zero is a usage error, whose message ends with the given text. */
     public static long timeoutNs(final CommandSpec spec, final String timeout, final String zeroMessage)
     {
-        final long timeoutNs = durationNs(spec, "--timeout", timeout);
+        return timeoutNs(spec, "--timeout", timeout, zeroMessage);
+    }
+
+    /** Like {@link #timeoutNs(CommandSpec, String, String)}, for an option with another name. */
+    public static long timeoutNs(final CommandSpec spec, final String option, final String timeout, final String zeroMessage)
+    {
+        final long timeoutNs = durationNs(spec, option, timeout);
         if (timeoutNs <= 0)
         {
-            throw new ParameterException(spec.commandLine(), "--timeout=" + timeout + " " + zeroMessage);
+            throw new ParameterException(spec.commandLine(), option + "=" + timeout + " " + zeroMessage);
         }
 
         return timeoutNs;
