@@ -518,7 +518,7 @@ final class PendingCommands implements LogAppender.Listener
         final PendingCommand slot = slotAwaiting(response.ticket(), response.start());
         if (null != slot && ResultCode.OUT_OF_ORDER == response.code())
         {
-            onOutOfOrder(slot, response.attempt());
+            onOutOfOrder(slot, response.attempt(), nowNs);
         }
         else if (null != slot && ResultCode.LOCKED == response.code() && 0 != slot.start && 0 == slot.commandOffset)
         {
@@ -570,7 +570,7 @@ final class PendingCommands implements LogAppender.Listener
     }
 
     /** Sends the command again, preceded by the earlier ones whose appends it has overtaken. The attempt had no effect. */
-    private void onOutOfOrder(final PendingCommand slot, final int attempt)
+    private void onOutOfOrder(final PendingCommand slot, final int attempt, final long nowNs)
     {
         if (attempt != slot.attempt || slot.isDue)
         {
@@ -579,7 +579,17 @@ final class PendingCommands implements LogAppender.Listener
 
         slot.attemptsInDoubt--;
         markDue(slot);
-        for (PendingCommand earlier = predecessorOf(slot); null != earlier && !earlier.isDue && !earlier.isDecided &&
+        final PendingCommand predecessor = predecessorOf(slot);
+        if (0 == slot.attemptsInDoubt && null != predecessor && predecessor.isDecided)
+        {
+            // The predecessor was redirected, and compaction may have removed that result, so that no retry would be decided.
+            slot.answer.reset(slot.ticket, Result.of(ResultCode.WRONG_SHARD), 0, 0);
+            slot.answer.isRedirected = true;
+            onDecided(slot, nowNs);
+            return;
+        }
+
+        for (PendingCommand earlier = predecessor; null != earlier && !earlier.isDue && !earlier.isDecided &&
             earlier.appendNumber < slot.appendNumber; earlier = predecessorOf(earlier))
         {
             markDue(earlier);

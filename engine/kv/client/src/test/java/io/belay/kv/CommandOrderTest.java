@@ -388,6 +388,35 @@ class CommandOrderTest implements LogAppender
     }
 
     @Test
+    void shouldRedirectTheSuccessorsOfARedirectedCommandWhoseResultIsCompacted()
+    {
+        IntStream.range(0, 3).forEach((i) -> send(put));
+        respond(inFlight.remove(0).attempts.get(0), ResultCode.WRONG_SHARD, clock); // The table does not keep this result.
+
+        settle();
+
+        assertEquals(List.of(1L, 2L, 3L), answers.stream().filter((answer) -> answer.isRedirected).map(Answer::ticket).toList());
+        assertEquals(List.of(), applied);
+        assertEquals(3, lastSequence, "nothing is sent to this shard again");
+    }
+
+    @Test
+    void shouldNotRedirectACommandInDoubtWithoutTheShardsDecision()
+    {
+        send(put);
+        send(put);
+        respond(inFlight.remove(0).attempts.get(0), ResultCode.WRONG_SHARD, clock);
+        report(inFlight.remove(0), 0, 2);
+        deliver(outcomes);
+
+        commit(inFlight.remove(0), 2);
+        deliver(responses);
+
+        assertEquals(List.of(), answers);
+        assertEquals(List.of(new Attempt(2, 100, 3, 1, 100)), inFlight.get(0).attempts);
+    }
+
+    @Test
     void shouldKnowThatACommandThatWasOutOfOrderHasChangedNothing()
     {
         send(put);
