@@ -9,7 +9,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.IoRetry;
@@ -50,6 +49,7 @@ public final class CyclePreparer implements AutoCloseable
     private final long fileBytes;
     private final long reserveBytes;
     private final Disk disk;
+    private final Runnable yieldCpu;
     private final ByteBuffer page = ByteBuffer.allocateDirect(PAGE);
     private ByteBuffer zeros;
     private int directBytes;
@@ -68,7 +68,8 @@ public final class CyclePreparer implements AutoCloseable
         final long reserveBytes,
         final boolean isDirect,
         final EpochClock clock,
-        final Disk disk)
+        final Disk disk,
+        final Runnable yieldCpu)
     {
         this.directory = directory;
         this.fillingPath = directory.resolve(FILLING);
@@ -78,6 +79,7 @@ public final class CyclePreparer implements AutoCloseable
         this.reserveBytes = reserveBytes;
         directBytes = isDirect ? UNKNOWN : 0;
         this.disk = disk;
+        this.yieldCpu = yieldCpu;
         ioRetry = new IoRetry(clock);
         zeros = page;
     }
@@ -231,7 +233,7 @@ public final class CyclePreparer implements AutoCloseable
                 filledBytes += length;
                 if (isBackground)
                 {
-                    BackgroundThread.yieldCpu();
+                    yieldCpu.run();
                 }
             }
 
