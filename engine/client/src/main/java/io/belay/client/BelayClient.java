@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
@@ -200,16 +201,8 @@ public final class BelayClient implements AutoCloseable
         final Context settings = context.copy();
         if (settings.isRemote)
         {
-            final BelayDriver driver = null != settings.streams ? null : launchDriverIfNeeded(settings);
-            try
-            {
-                return connectAnywhere(settings, driver, null == context.idleStrategy);
-            }
-            catch (final RuntimeException ex)
-            {
-                CloseHelper.quietClose(driver);
-                throw ex;
-            }
+            return launchAndConnect(settings, SystemNanoClock.INSTANCE,
+                () -> null != settings.streams ? null : launchDriverIfNeeded(settings), null == context.idleStrategy);
         }
 
         final long startNs = System.nanoTime();
@@ -240,6 +233,26 @@ public final class BelayClient implements AutoCloseable
         }
     }
 
+    /**
+     * Connects a client that may use other machines. The connect timeout starts once the launcher has returned.
+     *
+     * @param launcher returns the embedded media driver that it has launched, or null.
+     */
+    static BelayClient launchAndConnect(
+        final Context settings, final NanoClock clock, final Supplier<BelayDriver> launcher, final boolean usesNodeIdleStrategy)
+    {
+        final BelayDriver driver = launcher.get();
+        try
+        {
+            return connectAnywhere(settings, clock, driver, usesNodeIdleStrategy);
+        }
+        catch (final RuntimeException ex)
+        {
+            CloseHelper.quietClose(driver);
+            throw ex;
+        }
+    }
+
     /** Launches an embedded media driver if none is running. Returns null if an existing driver is used. */
     private static BelayDriver launchDriverIfNeeded(final Context context)
     {
@@ -260,9 +273,9 @@ public final class BelayClient implements AutoCloseable
 
     /** Connects to a local node if there is one, and otherwise to a node on another machine. */
     private static BelayClient connectAnywhere(
-        final Context settings, final BelayDriver driver, final boolean usesNodeIdleStrategy)
+        final Context settings, final NanoClock clock, final BelayDriver driver, final boolean usesNodeIdleStrategy)
     {
-        final long startNs = System.nanoTime();
+        final long startNs = clock.nanoTime();
         final ClientCore clientCore;
         final ReachableNodes nodes;
         try
@@ -272,7 +285,7 @@ public final class BelayClient implements AutoCloseable
                 settings.errorHandler));
             settings.idleStrategy = usesNodeIdleStrategy ? local.idleStrategy(settings.idleStrategy) : settings.idleStrategy;
             nodes = new ReachableNodes(local, settings.remoteNodes);
-            clientCore = new ClientCore(settings, SystemNanoClock.INSTANCE, nodes);
+            clientCore = new ClientCore(settings, clock, nodes);
         }
         catch (final NodeNotFoundException ex)
         {
@@ -281,7 +294,7 @@ public final class BelayClient implements AutoCloseable
 
         try
         {
-            final String nodeName = clientCore.openAny(settings.connectTimeoutNs - (System.nanoTime() - startNs)).nodeName();
+            final String nodeName = clientCore.openAny(settings.connectTimeoutNs - (clock.nanoTime() - startNs)).nodeName();
             if (nodes.describeRemoteNodes().isEmpty())
             {
                 throw new BelayException(BelayException.Code.NO_NODE, "remote access is enabled for this client, but node '" +

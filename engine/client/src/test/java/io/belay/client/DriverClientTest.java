@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.belay.driver.BelayDriver;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Await;
 import io.belay.transport.NodeCounter;
@@ -100,6 +103,29 @@ class DriverClientTest
         assertTrue(ex.getMessage().endsWith(". Appends can go through alpha, too: any node redirects a client to the owner of " +
             "a market"),
             ex.getMessage());
+    }
+
+    @Test
+    void shouldStartTheConnectTimeoutOnceTheDriverIsLaunched()
+    {
+        final long launchNs = TimeUnit.SECONDS.toNanos(3);
+        final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(50);
+        final AtomicLong nowNs = new AtomicLong();
+        final BelayClient.Context context = context().streams(nodeStreams).remote(true).connectTimeoutNs(timeoutNs)
+            .idleStrategy(new YieldingIdleStrategy());
+        context.park = nowNs::addAndGet;
+        final Supplier<BelayDriver> slowLauncher = () ->
+        {
+            nowNs.addAndGet(launchNs);
+
+            return null;
+        };
+
+        final BelayException ex =
+            assertThrows(BelayException.class, () -> BelayClient.launchAndConnect(context, nowNs::get, slowLauncher, false));
+
+        assertEquals(BelayException.Code.NO_NODE, ex.code(), ex.getMessage());
+        assertEquals(launchNs + timeoutNs, nowNs.get());
     }
 
     @Test
