@@ -88,6 +88,18 @@ public final class RunningNode implements AutoCloseable
             () -> status().markets() + err());
     }
 
+    /**
+     * Waits until the node reports a market as healthy. A node publishes its status periodically, so a standby may still
+     * report that it waits after its owner has reported W=2.
+     */
+    public void awaitWell(final String market)
+    {
+        Await.until(
+            config.self().name() + " reports " + market + " as healthy",
+            () -> market(market).isWell(),
+            () -> status().markets() + err());
+    }
+
     public void awaitState(final String market, final String state)
     {
         Await.until(

@@ -31,7 +31,6 @@ import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.RedisMetrics;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Commands;
-import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.runner.Replica;
 import io.belay.runner.ReplicaStatus;
@@ -62,10 +61,8 @@ class ReplicaMonitoringTest
     {
         cluster = Cluster.withDriver(directory).with("belay.markets", MARKET + ",OTHER").with("belay.replica.timeout", "10s");
         closeables.push(cluster);
-        final RunningNode alpha = cluster.start(ALPHA);
-        cluster.start(BETA);
-        alpha.awaitOwner(MARKET, 2);
-        alpha.awaitOwner("OTHER", 2);
+        cluster.startNodes().alpha().awaitOwner("OTHER", 2);
+        cluster.beta().awaitWell("OTHER");
     }
 
     @AfterEach
