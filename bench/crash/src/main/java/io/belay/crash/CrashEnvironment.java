@@ -3,10 +3,12 @@ package io.belay.crash;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
+import io.belay.support.child.Jvm;
 
 /**
  * The resources that all rounds of a run share, and the fault injection facilities of this machine. A facility that is not
@@ -15,9 +17,8 @@ import io.belay.bench.process.RunException;
 final class CrashEnvironment implements AutoCloseable
 {
     /** Flags for a small JVM that starts quickly. */
-    static final List<String> JVM_FLAGS = List.of(
-        "-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=2", "-XX:+UseSerialGC", "-Xms32m", "-Xmx192m",
-        "-XX:-UsePerfData", "-XX:-CreateCoredumpOnCrash");
+    static final List<String> JVM_FLAGS =
+        Stream.concat(Jvm.QUICK_START_FLAGS.stream(), Stream.of("-Xms32m", "-Xmx192m", "-XX:-CreateCoredumpOnCrash")).toList();
 
     private final Settings settings;
     private final RunDirectories directories;

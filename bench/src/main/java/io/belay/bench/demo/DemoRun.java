@@ -144,7 +144,7 @@ final class DemoRun extends Demo
     {
         final PrintWriter discard = new PrintWriter(new StringWriter());
 
-        return ExitCodes.OK == Belay.commandLine().setOut(discard).setErr(discard)
+        return ExitCodes.OK == Belay.commandLineFor("diff").setOut(discard).setErr(discard)
             .execute("diff", "--common", one.toString(), other.toString());
     }
 

@@ -50,8 +50,15 @@ public final class JavaCommand
             ManagementFactory.getRuntimeMXBean().getInputArguments(),
             System.getProperty("java.class.path"));
         final String archive = System.getProperty("test.class.archive");
+        if (null == archive)
+        {
+            return java;
+        }
 
-        return null == archive ? java : java.withArchive(Path.of(archive));
+        // A soak run tests with both JIT compilers, as in production.
+        final boolean isSoak = Boolean.getBoolean("belay.test.soak");
+
+        return java.withFlags(isSoak ? List.of() : Jvm.QUICK_START_FLAGS).withArchive(Path.of(archive));
     }
 
     /**

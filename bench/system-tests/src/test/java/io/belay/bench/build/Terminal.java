@@ -33,7 +33,6 @@ final class Terminal implements AutoCloseable
 
     private static final Pattern DIRECTORY_OR_PORT = Pattern.compile("(?:/tmp|/dev/shm)(?=/belay)|localhost:\\d+");
     private static final Pattern JOB_NOTICE = Pattern.compile("(?m)^bash: line \\d+: +\\d+ (Killed|Terminated).*\n");
-    private static final String QUICK_START_FLAGS = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UseSerialGC";
     private static final String STATUS_PREFIX = "exit status ";
 
     private final Path directory;
@@ -77,7 +76,8 @@ final class Terminal implements AutoCloseable
         environment.keySet().retainAll(List.of("PATH"));
         environment.merge("PATH", directory.resolve("bin").toString(), (path, bin) -> bin + File.pathSeparator + path);
         environment.putAll(Map.of(
-            "HOME", directory.toString(), "CHECKOUT", root.toString(), "JAVA", Jvm.JAVA, "JAVA_OPTS", QUICK_START_FLAGS,
+            "HOME", directory.toString(), "CHECKOUT", root.toString(), "JAVA", Jvm.JAVA,
+            "JAVA_OPTS", String.join(" ", Jvm.QUICK_START_FLAGS),
             "JVM_OPTS", ClassArchive.flagsForJar(root.resolve("bench/target/belay/belay.jar"))));
         shell = ChildProcess.start("bash", builder, ChildProcess.END, null, null);
     }
