@@ -87,7 +87,8 @@ is_skipped {
     reason = attribute("message")
 }
 
-/^(failure|error)/ && last_failed != tests {
+# A test that passes only when Surefire repeats it is reported as flaky, and has failed too.
+/^(failure|error|flaky)/ && last_failed != tests {
     last_failed = tests
     failed++
     failures = failures "  " test "\n"

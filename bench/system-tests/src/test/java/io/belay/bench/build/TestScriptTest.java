@@ -62,7 +62,29 @@ class TestScriptTest
 
         report(PASSED, 0);
         system.module("c", "C", "none");
-        assertTrue(run(1, "scripts/test").err().contains("no test ran in c"));
+        assertTrue(run(1, "scripts/test").err().contains("no test ran in these classes: x.CTest\n"));
+    }
+
+    @Test
+    void shouldFailWhenAClassWithoutAnExcludedTagHasNoResults() throws Exception
+    {
+        report("<testcase name=\"passes\" classname=\"x.RanTest$Inner\"/>\n", 0);
+        system.file("a/src/test/java/x/RanTest.java", "class RanTest");
+        system.file("a/src/test/java/x/BaseTest.java", "abstract class BaseTest");
+        system.file("a/src/test/java/x/SlowTest.java", "@Tag(\"slow\")\nclass SlowTest");
+        system.file("a/src/test/java/x/WholeTest.java", "@WholeBenchmark\nclass WholeTest");
+
+        run(0, "scripts/test");
+        assertTrue(run(1, "scripts/test", "--all").err().contains("these classes: x.SlowTest\n"));
+        assertTrue(run(1, "scripts/test", "--benchmarks").err().contains("these classes: x.SlowTest x.WholeTest\n"));
+    }
+
+    @Test
+    void shouldCountATestThatPassedOnlyWhenRepeatedAsFailed() throws Exception
+    {
+        report("<testcase name=\"passes\" classname=\"x.A\"><flakyFailure type=\"E\"/></testcase>\n", 0);
+
+        assertTrue(run(1, "scripts/test").out().endsWith("\n0 passed, 1 failed, 0 skipped\n"));
     }
 
     @Test
@@ -97,7 +119,7 @@ class TestScriptTest
 
         assertEquals(1 == status, out.contains("not listed in"), out);
         assertTrue(out.endsWith("  x.A.mounts(Kind)[1]: needs root\n\n1 passed, 0 failed, 1 skipped\n"), out);
-        assertMavenGot("-Plint -T 2", "-Dbelay.test.all=true -DexcludedGroups=benchmark,soak verify");
+        assertMavenGot("-Plint -T 3", "-Dbelay.test.all=true -DexcludedGroups=benchmark,soak verify");
     }
 
     @Test
@@ -107,11 +129,20 @@ class TestScriptTest
     }
 
     @Test
-    void shouldRejectChangedOutsideAGitClone() throws Exception
+    void shouldRejectChangedAndLintAllFilesOutsideAGitClone() throws Exception
     {
         system.program("git", "exit 128");
 
         assertTrue(run(6, "scripts/test", "--changed").err().contains("must be a git clone"));
+        assertTrue(run(0, "scripts/test").err().contains("so all files are linted"));
+        assertMavenGot("-Plint -T 3");
+    }
+
+    @Test
+    void shouldSayWhenThereIsNoBaseCommit() throws Exception
+    {
+        system.program("git", "[ $1 != merge-base ]");
+
         assertTrue(run(0, "scripts/test").err().contains("there is no commit origin/main"));
     }
 
@@ -176,7 +207,7 @@ class TestScriptTest
         assertEquals(List.of(unchanged), Stream.of(changed, unchanged).filter(Files::exists).toList());
 
         run(0, "scripts/test", "--all");
-        assertMavenGot("-Plint -T 2");
+        assertMavenGot("-Plint -T 3");
         assertFalse(Files.exists(unchanged));
     }
 
