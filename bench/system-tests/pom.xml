@@ -13,8 +13,8 @@
   <description>Tests that start nodes or processes, and tests of the assembled product. Not part of the product.</description>
 
   <properties>
-    <!-- Most of these tests wait for other processes. With more forks, nodes stall for seconds on two slow cores. -->
-    <belay.test.processes>3</belay.test.processes>
+    <!-- One fork for HeavySuiteTest, and three for the other tests, which mostly wait for other threads and processes. -->
+    <belay.test.processes>4</belay.test.processes>
     <!-- opensearch-common contains an annotation processor, which must not run on these sources. -->
     <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
@@ -207,6 +207,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-suite</artifactId>
+      <version>${junit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <version>${archunit.version}</version>
@@ -267,6 +273,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- HeavySuiteTest runs these classes. -Dtest= can still select one. -->
+          <excludes>
+            <exclude>%regex[io/belay/(crash|bench/(?!build/)).*]</exclude>
+            <exclude>**/*$*</exclude>
+          </excludes>
           <systemPropertyVariables>
             <!-- A class data sharing archive, with which child processes start faster. -->
             <test.class.archive>${project.build.directory}/classes-${java.runtime.version}.jsa</test.class.archive>

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.bench.load.MachineLock;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Network;
 import io.belay.fixture.Service;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Afterwards everything must recover without an operator. {@code -Dbelay.test.circumstances=PAUSED,FULL_DISK} selects some.
  */
 @Tag("slow")
-@ExtendWith(MachineLock.SharedByClass.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class CircumstancesTest

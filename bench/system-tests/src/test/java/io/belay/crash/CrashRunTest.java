@@ -10,17 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.MachineLock;
 import io.belay.cli.Belay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the options of {@code belay crash}, and runs it with kills and pauses. */
 @Tag("slow")
-@ExtendWith(MachineLock.Shared.class)
 class CrashRunTest
 {
     @TempDir

@@ -4,16 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.bench.load.MachineLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the crash harness with the commands and mistakes of an operator, mixed with kills. */
 @Tag("slow")
-@ExtendWith(MachineLock.Shared.class)
 class OperatedMachineTest
 {
     @TempDir

@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.JournalFrames;
-import io.belay.bench.load.MachineLock;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Network;
 import io.belay.fixture.Service;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
  * a coordinator, and a third machine with another coordinator. A client on the third machine appends over the network.
  */
 @Tag("slow")
-@ExtendWith(MachineLock.Shared.class)
 class ThreeMachinesTest
 {
     private static final String THIRD = "third";

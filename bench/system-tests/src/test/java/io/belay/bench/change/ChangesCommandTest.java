@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.bench.floor.PeerCommand;
-import io.belay.bench.load.MachineLock;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
@@ -14,7 +13,6 @@ import io.belay.cli.Belay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -74,7 +72,6 @@ class ChangesCommandTest
 
     @Test
     @WholeBenchmark
-    @ExtendWith(MachineLock.Exclusive.class) // Beside heavy tests, a node is starved for longer than the failover timeout.
     void shouldFailOverAutomaticallyWithoutLoss() throws Exception
     {
         final BenchFile found;

@@ -12,7 +12,6 @@ import java.util.List;
 
 import io.belay.bench.floor.FloorMain;
 import io.belay.bench.load.LoadPlan;
-import io.belay.bench.load.MachineLock;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Measurement;
@@ -23,7 +22,6 @@ import io.belay.bench.system.BelaySettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the floor benchmarks as child processes, as a comparison does. */
 @Timeout(300)
 @Tag("slow")
-@ExtendWith(MachineLock.Shared.class)
 class ContendersTest
 {
     private static final long WINDOW_NS = 1_000_000_000; // Long enough for a loaded machine.

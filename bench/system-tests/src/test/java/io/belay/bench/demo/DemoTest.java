@@ -1,6 +1,5 @@
 package io.belay.bench.demo;
 
-import io.belay.bench.load.MachineLock;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LocalCluster;
 import io.belay.cli.Belay;
@@ -9,7 +8,6 @@ import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -305,7 +303,6 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    @ExtendWith(MachineLock.Exclusive.class)
     void shouldKeepExactCountsWhenOwnerAndStoreProcessAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");
@@ -333,7 +330,6 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    @ExtendWith(MachineLock.Exclusive.class)
     void shouldKeepEveryTransferWhenAShardIsSplitAndOwnersAndClientsAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");
@@ -385,7 +381,6 @@ class DemoTest
 
     @Test
     @Tag("slow")
-    @ExtendWith(MachineLock.Exclusive.class)
     void shouldMatchAsAnUninterruptedRunDoesWhenThePrimaryAndItsNodeAreKilled() throws IOException
     {
         final Path results = directory.resolve("out");

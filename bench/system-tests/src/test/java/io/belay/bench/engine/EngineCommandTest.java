@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
-import io.belay.bench.load.MachineLock;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goal;
@@ -21,7 +20,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +73,6 @@ final class EngineCommandTest
     @Test
     @Tag("slow")
     @WholeBenchmark
-    @ExtendWith(MachineLock.Exclusive.class) // Beside heavy tests, a node is starved for longer than the failover timeout.
     void shouldMeasureEveryPartAndSkipAeronClusterIfItIsNotBuilt() throws IOException
     {
         final Path json = directory.resolve("found.json");

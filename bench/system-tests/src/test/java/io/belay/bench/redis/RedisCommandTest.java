@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.belay.bench.load.MachineLock;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
@@ -25,7 +24,6 @@ import io.belay.cli.Belay;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +73,6 @@ final class RedisCommandTest
 
     @Test
     @Tag("slow")
-    @ExtendWith(MachineLock.Shared.class)
     void shouldMeasureOnlyTheGatewayAndMeetNoGoalWithoutValkey() throws IOException
     {
         final BenchFile found = measure("get", 1);
@@ -89,7 +86,6 @@ final class RedisCommandTest
     @Test
     @Tag("slow")
     @WholeBenchmark
-    @ExtendWith(MachineLock.Shared.class)
     void shouldMeasureThePartsThatNeedNoValkeyAndLeaveNothingBehind() throws IOException
     {
         assertEquals(List.of(1, 1), measure("latency,xadd", 0).goals().stream().map(Goal::rounds).toList(), out::toString);

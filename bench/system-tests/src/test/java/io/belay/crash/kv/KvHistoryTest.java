@@ -19,7 +19,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-import io.belay.bench.load.MachineLock;
 import io.belay.fixture.Cluster;
 import io.belay.kv.BelayStore;
 import io.belay.kv.CopyStatus;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  * run, but not its timing. The test's timeout allows for a soak run; every wait has a shorter one.
  */
 @Tag("slow")
-@ExtendWith(MachineLock.Exclusive.class)
 class KvHistoryTest
 {
     private static final long SEED = Long.getLong("belay.test.seed", 1);

@@ -1,0 +1,29 @@
+package io.belay;
+
+import io.belay.fixture.ClassArchive;
+import org.junit.platform.suite.api.BeforeSuite;
+import org.junit.platform.suite.api.ExcludePackages;
+import org.junit.platform.suite.api.SelectPackages;
+import org.junit.platform.suite.api.Suite;
+
+/**
+ * Runs the tests of the crash harness, the demos and the benchmarks in one fork, one after the other. Each starts up to a dozen
+ * JVMs, and two of them at once get too little CPU time for their elections. The other forks run the lighter tests meanwhile.
+ * <p>
+ * The POM excludes the same classes from those forks, and this class sorts first, so that the longest job starts first.
+ */
+@Suite(failIfNoTests = false)
+@SelectPackages({"io.belay.crash", "io.belay.bench"})
+@ExcludePackages("io.belay.bench.build")
+class HeavySuiteTest
+{
+    private HeavySuiteTest()
+    {
+    }
+
+    @BeforeSuite
+    static void createClassArchive()
+    {
+        ClassArchive.create();
+    }
+}
