@@ -36,6 +36,8 @@ final class PendingCommand
     long appendNumber;
     /** The number of the last attempt, which a KvResult repeats. */
     int attempt;
+    /** The ticket that the last attempt names as its predecessor, or 0. */
+    long predecessorTicket;
     /** The number of appends with the current start timestamp that may have been decided, or may yet be. */
     int attemptsInDoubt;
     boolean isPending;

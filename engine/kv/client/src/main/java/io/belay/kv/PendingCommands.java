@@ -338,7 +338,9 @@ final class PendingCommands implements LogAppender.Listener
         for (long ticket = first; ticket < next && slot(ticket).isDue && !slot(ticket).needsStart; ticket++)
         {
             final PendingCommand slot = slot(ticket);
-            encoder.setAttempt(slot, slot.isOrdered ? predecessorOf(slot) : null, presentTimestamp);
+            final PendingCommand predecessor = slot.isOrdered ? predecessorOf(slot) : null;
+            slot.predecessorTicket = null == predecessor ? 0 : predecessor.ticket;
+            encoder.setAttempt(slot, predecessor, presentTimestamp);
             if (1 == dueCount || !slot.isBatchable || !commandBundle.add(slot.bytes, slot.length, lengthMax))
             {
                 break;
@@ -580,7 +582,8 @@ final class PendingCommands implements LogAppender.Listener
         slot.attemptsInDoubt--;
         markDue(slot);
         final PendingCommand predecessor = predecessorOf(slot);
-        if (0 == slot.attemptsInDoubt && null != predecessor && predecessor.isDecided)
+        if (0 == slot.attemptsInDoubt && null != predecessor && predecessor.isDecided &&
+            predecessor.ticket == slot.predecessorTicket)
         {
             // The predecessor was redirected, and compaction may have removed that result, so that no retry would be decided.
             slot.answer.reset(slot.ticket, Result.of(ResultCode.WRONG_SHARD), 0, 0);

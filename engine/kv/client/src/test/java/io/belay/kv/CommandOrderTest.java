@@ -401,6 +401,19 @@ class CommandOrderTest implements LogAppender
     }
 
     @Test
+    void shouldLeaveTheRedirectionToTheShardIfTheAttemptNamedAnotherPredecessor()
+    {
+        IntStream.range(0, 3).forEach((i) -> send(put));
+        respond(inFlight.remove(0).attempts.get(0), ResultCode.WRONG_SHARD, clock);
+        respond(inFlight.remove(0).attempts.get(0), ResultCode.FUTURE, clock);
+
+        commit(inFlight.remove(0), 2);
+        deliver(responses);
+
+        assertEquals(List.of(new Attempt(3, 100, 2, 1, 100)), inFlight.get(0).attempts);
+    }
+
+    @Test
     void shouldNotRedirectACommandInDoubtWithoutTheShardsDecision()
     {
         send(put);
