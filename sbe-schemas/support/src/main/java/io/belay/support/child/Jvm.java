@@ -20,7 +20,8 @@ public final class Jvm
 
     /**
      * Flags for a JVM under test that lives for seconds, and would spend much of its CPU time on starting. With less inlining, C1
-     * compiles much faster. A class data archive that is not relocated is neither copied nor patched.
+     * compiles much faster. A class data archive that is not relocated is neither copied nor patched. The product does not use
+     * these flags, because they give up speed and some address randomisation.
      */
     public static final List<String> QUICK_START_FLAGS = List.of(
         "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=10", "-XX:+UseSerialGC", "-XX:-UsePerfData",
@@ -33,7 +34,8 @@ public final class Jvm
         "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
         "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
-    private static final List<String> SMALL_FLAGS = List.of("-Xmx256m", "-ea:io.belay...");
+    private static final List<String> SMALL_FLAGS = List.of(
+        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData", "-ea:io.belay...");
     private static final String INHERITED_PROPERTIES =
         "chronicle\\..*|sbe\\..*|agrona\\..*|aeron\\.counters\\..*|user\\.(language|country|extensions)";
     private static final long ARCHIVE_TIMEOUT_MS = 180_000;
@@ -71,7 +73,6 @@ public final class Jvm
     public static List<String> small(final String classPath, final String main, final String... arguments)
     {
         final List<String> command = new ArrayList<>(List.of(JAVA));
-        command.addAll(QUICK_START_FLAGS);
         command.addAll(SMALL_FLAGS);
         System.getProperties().stringPropertyNames().stream().filter((name) -> name.matches(INHERITED_PROPERTIES))
             .forEach((name) -> command.add("-D" + name + "=" + System.getProperty(name)));
