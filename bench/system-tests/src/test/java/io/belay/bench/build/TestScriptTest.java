@@ -77,6 +77,20 @@ class TestScriptTest
         run(0, "scripts/test");
         assertTrue(run(1, "scripts/test", "--all").err().contains("these classes: x.SlowTest\n"));
         assertTrue(run(1, "scripts/test", "--benchmarks").err().contains("these classes: x.SlowTest x.WholeTest\n"));
+
+        system.file("a/src/test/java/x/SlowTest.java", "class SlowTest\n    @Tag(\"slow\")");
+        assertTrue(run(1, "scripts/test").err().contains("these classes: x.SlowTest\n"), "a method's tag exempts no class");
+    }
+
+    @Test
+    void shouldRunTheSuiteOfHeavyTestsOnlyIfTheSelectionNamesIt() throws Exception
+    {
+        report(PASSED, 0);
+
+        run(0, "scripts/test", "-Dtest=*Test", "-o");
+        assertMavenGot("-Dtest=*Test,!HeavySuiteTest -o");
+        run(0, "scripts/test", "-Dtest=HeavySuiteTest");
+        assertMavenGot("-Dtest=HeavySuiteTest");
     }
 
     @Test

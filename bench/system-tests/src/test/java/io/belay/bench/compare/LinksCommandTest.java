@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three real pairs of nodes, as real processes. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
+@WholeBenchmark
 class LinksCommandTest
 {
     @TempDir
@@ -30,7 +31,6 @@ class LinksCommandTest
 
     /** A short run on a shared machine cannot show whether the goals are met. */
     @Test
-    @WholeBenchmark
     void shouldMeasureEveryGoalWithEncryptedLinks() throws Exception
     {
         final StringWriter output = new StringWriter();
