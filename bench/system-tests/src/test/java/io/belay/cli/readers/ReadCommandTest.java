@@ -1,7 +1,6 @@
 package io.belay.cli.readers;
 
 import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,44 +17,40 @@ import io.belay.client.Market;
 import io.belay.fanout.ResumeFile;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
+import io.belay.fixture.SharedCluster;
 import io.belay.system.CommandRun;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReadCommandTest
 {
-    private static final String BTC = "BTC-USD";
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster();
 
     @TempDir
     private Path directory;
     private Cluster cluster;
+    private String marketName;
 
     @BeforeEach
     void start()
     {
-        cluster = Cluster.withDriver(directory);
-        cluster.start(BETA);
-        cluster.start(ALPHA);
+        cluster = shared.cluster();
+        marketName = shared.newMarket();
         append("first", "\"quoted\"\tand accented: café", "");
-    }
-
-    @AfterEach
-    void close()
-    {
-        cluster.close();
     }
 
     private void append(final String... texts)
     {
-        final Market market = cluster.connect(ALPHA).market(BTC);
+        final Market market = cluster.connect(ALPHA).market(marketName);
         for (final String text : texts)
         {
             final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -65,11 +60,13 @@ class ReadCommandTest
 
     private CommandRun read(final String... options)
     {
-        final String[] args = new String[options.length + 3];
-        System.arraycopy(options, 0, args, 3, options.length);
+        final String[] args = new String[options.length + 5];
+        System.arraycopy(options, 0, args, 5, options.length);
         args[0] = "read";
         args[1] = "--aeron-dir";
         args[2] = cluster.aeronDirectory();
+        args[3] = "--market";
+        args[4] = marketName;
 
         return CommandRun.of(args);
     }
@@ -79,7 +76,9 @@ class ReadCommandTest
     {
         final CommandRun noMarket = read("--market", "ETH-USD");
         assertEquals(6, noMarket.code(), noMarket::toString);
-        assertTrue(noMarket.err().contains("ETH-USD") && noMarket.err().contains("its markets are " + BTC), noMarket::toString);
+        final String[] parts = noMarket.err().split("its markets are ", -1);
+        assertTrue(2 == parts.length && parts[0].contains("ETH-USD"), noMarket::toString);
+        assertTrue(cluster.markets().stream().allMatch(parts[1]::contains), noMarket::toString);
 
         final CommandRun noNode = read("--node", "gamma");
         assertEquals(4, noNode.code(), noNode::toString);
@@ -206,6 +205,6 @@ class ReadCommandTest
 
     private Child readInto(final String command)
     {
-        return Child.belay("read", "--all", "--aeron-dir", cluster.aeronDirectory(), "--exec", command);
+        return Child.belay("read", "--all", "--aeron-dir", cluster.aeronDirectory(), "--market", marketName, "--exec", command);
     }
 }
