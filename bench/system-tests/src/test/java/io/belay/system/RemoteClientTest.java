@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +15,8 @@ import java.util.stream.LongStream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
-import io.belay.client.Change;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
-import io.belay.client.RefusalCode;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.fixture.Child;
@@ -28,7 +24,6 @@ import io.belay.fixture.Cluster;
 import io.belay.node.NodeConfig;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
-import io.belay.node.cli.ExitCodes;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
@@ -40,7 +35,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that can connect to a node on another machine, which a separate media driver imitates. */
+/**
+ * A client that can connect to a node on another machine, which a separate media driver imitates. These tests kill or reconfigure
+ * a node; the others are in {@link RemoteAccessTest}.
+ */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RemoteClientTest
@@ -119,137 +117,6 @@ class RemoteClientTest
         assertTrue(unknown.getMessage().contains("belay.node.NAME.clients"), unknown::getMessage);
 
         assertThrows(IllegalArgumentException.class, () -> context().remoteNode(BETA, "here"));
-    }
-
-    /** That port is for replication, not for clients. */
-    @Test
-    void shouldReportAddressWithoutListener()
-    {
-        startBeta();
-
-        final BelayException silent = refusal(
-            context().remoteNode(BETA, cluster.get("belay.node.beta.endpoint")).connectTimeoutNs(1_500_000_000L));
-        assertEquals(BelayException.Code.NO_NODE, silent.code(), silent::getMessage);
-        assertTrue(silent.getMessage().contains("belay.node.beta.clients"), silent::getMessage);
-    }
-
-    @Test
-    void shouldReportWrongNodeAtAddress()
-    {
-        startBeta();
-
-        Await.until("it answers in time", () -> // A busy machine may need more than one try.
-        {
-            final BelayException other = refusal(
-                context().remoteNode("gamma", cluster.get("belay.node.beta.clients")).connectTimeoutNs(1_500_000_000L));
-
-            return BelayException.Code.REFUSED == other.code() && other.getMessage().contains("belongs to node 'beta'");
-        });
-    }
-
-    @Test
-    void shouldStayLocalUnlessRemoteAccessIsEnabled()
-    {
-        startBeta();
-        cluster.start(ALPHA).awaitLive(BTC);
-        try (BelayClient client = BelayClient.connect(context()))
-        {
-            final Market market = client.market(BTC);
-            append(market, 10);
-            final Change change = client.operator().handOver(BTC, BETA, TIMEOUT_NS);
-            assertEquals(Change.Ending.DONE, change.ending(), change::toString);
-
-            final Outcome refused = market.appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10);
-            assertEquals(RefusalCode.NOT_OWNER, refused.code(), refused::toString);
-            final BelayException elsewhere = assertThrows(BelayException.class, () -> client.market(BTC));
-            assertEquals(BelayException.Code.NOT_OWNER, elsewhere.code(), elsewhere::getMessage);
-            assertTrue(elsewhere.getMessage().contains("enable remote access for this client"), elsewhere::getMessage);
-        }
-
-        try (BelayClient client = BelayClient.connect(context().remote(true)))
-        {
-            assertEquals(ALPHA, client.nodeName());
-            append(client.market(BTC), 10);
-        }
-    }
-
-    /** Operator commands are refused from remote clients. */
-    @Test
-    void shouldAllowRemoteAppendsButNotOperatorCommands()
-    {
-        startBeta();
-        cluster.start(ALPHA).awaitLive(BTC);
-        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
-            BelayClient client = BelayClient.connect(context()
-                .aeronDirectoryName(lonely.aeronDirectoryName())
-                .remoteNode(ALPHA, cluster.get("belay.node.alpha.clients"))))
-        {
-            assertEquals(ALPHA, client.nodeName());
-            final Market market = client.market(BTC);
-            for (final int length : new int[]{0, 10, market.claimLengthMax(), 100_000, client.frameLengthMax()})
-            {
-                final Outcome outcome = append(market, length);
-                assertTrue(outcome.appendTimeNs() <= outcome.ownerTimeNs() &&
-                    outcome.ownerTimeNs() <= outcome.outcomeTimeNs() && outcome.outcomeTimeNs() <= outcome.receiveTimeNs(),
-                    "times in order");
-            }
-
-            assertThrows(
-                IllegalArgumentException.class, () -> append(market, client.frameLengthMax() + 1), "longer than allowed");
-
-            final Change change = client.operator().handOver(BTC, BETA, TIMEOUT_NS);
-            assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);
-        }
-    }
-
-    @Test
-    void shouldAppendLinesAtAnotherMachineFromTheCommandLine() throws IOException
-    {
-        startBeta();
-        cluster.start(ALPHA).awaitLive(BTC);
-        final Path lines = Files.writeString(directory.resolve("lines"), "buy\nsell\n");
-        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded()))
-        {
-            final String driver = "--aeron-dir=" + lonely.aeronDirectoryName();
-            final CommandRun nonsense = CommandRun.of("append", "--market", BTC, driver, "--to", "alpha=here", lines.toString());
-            assertEquals(ExitCodes.USAGE, nonsense.code(), nonsense::err);
-            assertTrue(nonsense.err().contains("as in 10.0.0.7:20125"), nonsense::err);
-
-            final CommandRun appended = CommandRun.of("append", "--market", BTC, driver,
-                "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
-            assertEquals(ExitCodes.OK, appended.code(), appended::err);
-            assertEquals(2, appended.out().lines().filter((line) -> line.contains("DURABLE")).count(), appended::out);
-        }
-    }
-
-    @Test
-    void shouldWaitForANodeUntilTheConnectTimeout() throws IOException
-    {
-        final Path lines = Files.writeString(directory.resolve("lines"), "buy\n");
-        try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded()))
-        {
-            final long startNs = System.nanoTime();
-            final CommandRun run = CommandRun.of("append", "--market", BTC, "--aeron-dir", driver.aeronDirectoryName(),
-                "--remote", "--connect-timeout", "7s", lines.toString());
-
-            assertEquals(ExitCodes.UNREACHABLE, run.code(), run::err);
-            assertTrue(System.nanoTime() - startNs >= TimeUnit.SECONDS.toNanos(7), run::err);
-        }
-    }
-
-    /** The client launches its own driver. */
-    @Test
-    void shouldAppendFromAMachineWithoutADriver() throws IOException
-    {
-        startBeta();
-        cluster.start(ALPHA).awaitLive(BTC);
-        final Path lines = Files.writeString(directory.resolve("lines"), "buy\n");
-        final Child append = Child.belayWithoutDriver(directory.resolve("nowhere"), "append", "--market", BTC,
-            "--connect-timeout", "60s", "--to", "alpha=" + cluster.get("belay.node.alpha.clients"), lines.toString());
-        nodes.add(append);
-
-        assertEquals(ExitCodes.OK, append.awaitExit(), append::output);
-        assertTrue(append.output().contains("DURABLE"), append::output);
     }
 
     /** The failover needs no operator and is invisible to the client, whose appends stay in order. */
