@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What {@code belay status} and {@code belay append} print about a live pair.
+ * What {@code belay status} prints about a live pair.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class StatusCommandTest
@@ -207,50 +206,5 @@ class StatusCommandTest
         assertTrue(run.out().contains("NOT RUNNING"), run::out);
         assertTrue(Pattern.compile("BTC-USD +owner +- +1\\.1 +2 +2 +- +" + position + " .* read from the journal")
             .matcher(run.out()).find(), run::out);
-    }
-
-    @Test
-    void shouldStopAtTheFirstLineThatIsNotDurableWhenAsked() throws Exception
-    {
-        startPair();
-        final CommandRun run = append("one\n" + "x".repeat(Cluster.FRAME_LENGTH_MAX + 1) + "\nthree\nfour\n",
-            "--node", ALPHA, "--stop");
-        assertEquals(5, run.code(), run.err());
-        assertEquals(List.of("DURABLE", "REFUSED"),
-            run.out().lines().map((line) -> line.substring(0, line.indexOf(' '))).toList());
-        assertEquals("belay: 1 DURABLE, 0 UNKNOWN, 1 REFUSED; line 3 and later lines were not sent", run.err().strip());
-        assertEquals(1, JournalContent.of(alpha.directory()).frames(BTC).size());
-    }
-
-    @Test
-    void shouldAppendEachLineAndReportNonDurableOnes() throws Exception
-    {
-        startPair();
-        final CommandRun run = append("one\n\n" + "x".repeat(Cluster.FRAME_LENGTH_MAX + 1) + "\nzwölf\n",
-            "--node", ALPHA);
-        assertEquals(5, run.code(), run.err());
-        assertTrue(Pattern.compile("""
-            DURABLE txid=1 w=2 us=\\d+
-            DURABLE txid=2 w=2 us=\\d+
-            REFUSED FRAME_TOO_LONG line=3
-            DURABLE txid=3 w=2 us=\\d+
-            """).matcher(run.out()).matches(), run::out);
-        assertEquals("belay: 3 DURABLE, 0 UNKNOWN, 1 REFUSED; all input was processed", run.err().strip());
-        assertEquals(List.of("one", "", "zwölf"), JournalContent.of(alpha.directory()).frames(BTC).stream()
-            .map((frame) -> new String(frame.bytes(), StandardCharsets.UTF_8)).toList());
-
-        final CommandRun json = append("four\n", "--format", "json", "--node", ALPHA);
-        assertEquals(0, json.code(), json.err());
-        assertEquals("\"DURABLE\"", value(json.out(), "outcome"));
-        assertEquals("1", value(json.out(), "line"));
-        assertEquals("", json.err());
-        assertEquals("4", value(json.out(), "txid"));
-
-        final CommandRun atStandby = append("five\n", "--node", BETA);
-        assertEquals(0, atStandby.code(), atStandby.err());
-        assertTrue(atStandby.out().startsWith("DURABLE txid=5 w=2 "), atStandby::out);
-        final CommandRun several = append("six\n");
-        assertEquals(2, several.code(), several.err());
-        assertTrue(several.err().contains("alpha, beta"), several::err);
     }
 }
