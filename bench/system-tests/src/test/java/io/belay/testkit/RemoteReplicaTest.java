@@ -1,7 +1,6 @@
 package io.belay.testkit;
 
 import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
 import static io.belay.testkit.RunnerFixture.awaitStatus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,19 +14,18 @@ import io.belay.fanout.FrameServer;
 import io.belay.fanout.MarketSnapshot;
 import io.belay.fanout.ReaderException;
 import io.belay.fixture.Cluster;
-import io.belay.node.RunningNode;
+import io.belay.fixture.SharedCluster;
 import io.belay.runner.Replica;
 import io.belay.runner.Role;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,31 +36,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RemoteReplicaTest
 {
-    private static final String MARKET = "BTC-USD";
     /** Makes the snapshot longer than the buffers of a stream. */
     private static final int PADDING_BYTES = 3 << 20;
 
-    @TempDir
-    private Path directory;
+    @RegisterExtension
+    final SharedCluster shared = new SharedCluster();
+
     private final List<Throwable> serverErrors = new CopyOnWriteArrayList<>();
 
     @Test
     void shouldStartFromARemoteSnapshotAndFollowAcrossARestartOfTheServer() throws Exception
     {
-        try (Cluster cluster = Cluster.withDriver(directory).with("belay.replica.timeout", "10s");
-            BelayDriver remoteDriver = BelayDriver.launch(DriverConfig.embedded());
-            RunnerFixture site = new RunnerFixture(cluster, MARKET))
+        final Cluster cluster = shared.cluster();
+        final String market = shared.newMarket();
+        try (BelayDriver remoteDriver = BelayDriver.launch(DriverConfig.embedded());
+            RunnerFixture site = new RunnerFixture(cluster, market))
         {
-            final RunningNode alpha = cluster.start(ALPHA);
-            cluster.start(BETA);
-            alpha.awaitOwner(MARKET, 2);
             final String endpoint = "127.0.0.1:" + UdpPorts.free();
             final AutoCloseable firstServer = site.closeLater(serve(cluster, endpoint));
             final BelayReader.Context remote =
-                new BelayReader.Context().aeronDirectoryName(remoteDriver.aeronDirectoryName()).from(endpoint).markets(MARKET);
+                new BelayReader.Context().aeronDirectoryName(remoteDriver.aeronDirectoryName()).from(endpoint).markets(market);
             assertEquals(ReaderException.Code.UNKNOWN_MARKET,
                 assertThrows(ReaderException.class, () -> BelayReader.newestSnapshot(remote, "NONE")).code());
-            assertNull(BelayReader.newestSnapshot(remote, MARKET));
+            assertNull(BelayReader.newestSnapshot(remote, market));
 
             final Replica primary = site.start(site.at(ALPHA), paddedLedger(), Role.PRIMARY);
             primary.submit("add 7").join();
@@ -70,10 +66,10 @@ class RemoteReplicaTest
             primary.submit("add 1").join();
             final Ledger ledger = paddedLedger();
             final Replica replica = site.start(new Replica.Context().aeronDirectoryName(remoteDriver.aeronDirectoryName())
-                .market(MARKET).readOnly("x").from(endpoint), ledger, Role.READ_ONLY);
+                .market(market).readOnly("x").from(endpoint), ledger, Role.READ_ONLY);
             Await.until("the replica has applied the command after the snapshot", () -> 8 == ledger.total);
             assertEquals(1, ledger.commandCount);
-            readAfterSnapshot(remote);
+            readAfterSnapshot(remote, market);
 
             firstServer.close();
             primary.submit("add 2").join();
@@ -109,11 +105,11 @@ class RemoteReplicaTest
         };
     }
 
-    private static void readAfterSnapshot(final BelayReader.Context context)
+    private static void readAfterSnapshot(final BelayReader.Context context, final String market)
     {
-        try (MarketSnapshot snapshot = BelayReader.newestSnapshot(context, MARKET))
+        try (MarketSnapshot snapshot = BelayReader.newestSnapshot(context, market))
         {
-            context.positions(Map.of(MARKET, snapshot.position()));
+            context.positions(Map.of(market, snapshot.position()));
         }
 
         final BelayReader reader = BelayReader.connect(context);
