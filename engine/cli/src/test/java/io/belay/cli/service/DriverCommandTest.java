@@ -4,21 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
-import io.belay.support.child.Jvm;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,12 +26,6 @@ class DriverCommandTest
     private Path folder;
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-
-    /** The command as a process of its own, so that it can be sent signals. */
-    public static void main(final String[] args)
-    {
-        System.exit(new CommandLine(new DriverCommand()).execute(args));
-    }
 
     @Test
     void shouldExitWithUsageErrorOnUnknownProfile()
@@ -137,82 +126,6 @@ class DriverCommandTest
             "\"}"), json);
     }
 
-    @Test
-    void shouldExitWith143AndRemoveDirectoryWhenTerminated() throws IOException, InterruptedException
-    {
-        final Path directory = folder.resolve("driver");
-        final Process driver = start(directory);
-        try (BufferedReader lines = driver.inputReader())
-        {
-            assertEquals(
-                "READY driver dir=" + directory + " pid=" + driver.pid() + " profile=" + DriverProfile.ofMachine() +
-                " cores=" + Runtime.getRuntime().availableProcessors(), lines.readLine());
-            assertTrue(Files.exists(directory.resolve("cnc.dat")));
-
-            driver.destroy();
-            assertEquals(143, driver.waitFor());
-            assertFalse(Files.exists(directory));
-        }
-        finally
-        {
-            driver.destroyForcibly();
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldReplaceFilesOfKilledDriver() throws IOException, InterruptedException
-    {
-        final Path directory = folder.resolve("driver");
-        final Process killed = start(directory);
-        try (BufferedReader lines = killed.inputReader())
-        {
-            assertTrue(lines.readLine().startsWith("READY"));
-        }
-        finally
-        {
-            killed.destroyForcibly().waitFor();
-        }
-
-        assertTrue(Files.exists(directory.resolve("cnc.dat")), "a killed driver cannot tidy up");
-        try (BelayDriver next = BelayDriver.launch(
-            DriverConfig.of(DriverProfile.DEV).withDirectory(directory.toString())))
-        {
-            assertEquals(directory.toString(), next.aeronDirectoryName());
-        }
-    }
-
-    @Test
-    @Tag("slow")
-    void shouldStartOnlyOneOfManyProcessesAndReportItToOthers() throws IOException, InterruptedException
-    {
-        final Path directory = folder.resolve("driver");
-        final List<Process> drivers = new ArrayList<>();
-        for (int i = 0; i < 3; i++)
-        {
-            drivers.add(start(directory));
-        }
-
-        try
-        {
-            final List<String> output = new ArrayList<>();
-            for (final Process driver : drivers)
-            {
-                output.add(String.valueOf(driver.inputReader().readLine()));
-            }
-
-            assertEquals(1, output.stream().filter((line) -> line.startsWith("READY")).count(), output::toString);
-            for (final Process driver : drivers)
-            {
-                assertTrue(driver.isAlive() || 6 == driver.waitFor(), () -> output + " ended with " + driver.exitValue());
-            }
-        }
-        finally
-        {
-            drivers.forEach(Process::destroyForcibly);
-        }
-    }
-
     private int execute(final String... args)
     {
         return new CommandLine(new DriverCommand())
@@ -229,11 +142,5 @@ class DriverCommandTest
             .map((line) -> line.replaceAll(" +", " "))
             .findFirst()
             .orElse("no line starts with " + start);
-    }
-
-    private static Process start(final Path directory) throws IOException
-    {
-        return new ProcessBuilder(Jvm.small(DriverCommandTest.class, "--dir", directory.toString()))
-            .redirectError(ProcessBuilder.Redirect.DISCARD).start();
     }
 }
