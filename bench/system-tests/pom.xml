@@ -275,7 +275,7 @@
         <configuration>
           <!-- HeavySuiteTest runs these classes. -Dtest= can still select one. -->
           <excludes>
-            <exclude>%regex[io/belay/(crash|bench/(?!build/)).*]</exclude>
+            <exclude>%regex[io/belay/(crash|bench/(change|command|compare|demo|engine|files|kv|redis|watch))/.*]</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <systemPropertyVariables>

@@ -2,7 +2,6 @@ package io.belay;
 
 import io.belay.fixture.ClassArchive;
 import org.junit.platform.suite.api.BeforeSuite;
-import org.junit.platform.suite.api.ExcludePackages;
 import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
 
@@ -13,8 +12,9 @@ import org.junit.platform.suite.api.Suite;
  * The POM excludes the same classes from those forks, and this class sorts first, so that the longest job starts first.
  */
 @Suite(failIfNoTests = false)
-@SelectPackages({"io.belay.crash", "io.belay.bench"})
-@ExcludePackages("io.belay.bench.build")
+@SelectPackages({
+    "io.belay.crash", "io.belay.bench.change", "io.belay.bench.command", "io.belay.bench.compare", "io.belay.bench.demo",
+    "io.belay.bench.engine", "io.belay.bench.files", "io.belay.bench.kv", "io.belay.bench.redis", "io.belay.bench.watch"})
 class HeavySuiteTest
 {
     private HeavySuiteTest()
