@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.IoRetry;
@@ -60,6 +61,18 @@ public final class CyclePreparer implements AutoCloseable
     private boolean isAllocated;
     private final IoRetry ioRetry;
     private volatile boolean ready;
+
+    CyclePreparer(
+        final Path directory,
+        final int cycleBytes,
+        final int blockBytes,
+        final long reserveBytes,
+        final boolean isDirect,
+        final EpochClock clock,
+        final Disk disk)
+    {
+        this(directory, cycleBytes, blockBytes, reserveBytes, isDirect, clock, disk, BackgroundThread::yieldCpu);
+    }
 
     CyclePreparer(
         final Path directory,

@@ -27,7 +27,6 @@ import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.WriteCache;
-import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 import io.belay.support.internal.JdkAccess;
@@ -195,8 +194,7 @@ public final class JournalOpener
             config.reserveBytes(),
             WriteMode.DIRECT == config.writeMode(),
             clock.wall(),
-            disk,
-            BackgroundThread::yieldCpu);
+            disk);
 
         // Must precede the creation of the Chronicle queue, which maps files of its own. On a full disk, a write to one of those
         // would kill the process.
