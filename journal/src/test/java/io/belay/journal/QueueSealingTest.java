@@ -1,6 +1,9 @@
 package io.belay.journal;
 
+import org.junit.jupiter.api.Tag;
+
 /** Runs the same tests in the write mode QUEUE. */
+@Tag("slow")
 class QueueSealingTest extends SealingTest
 {
     @Override
