@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.PublishedFileObjects;
+import io.belay.files.segment.ObjectName;
 import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
@@ -338,6 +339,8 @@ class BackupFaultsTest
         cluster.startNodes();
         cluster.files().start(ALPHA);
         awaitStored(BTC, cluster.market(BTC).append(ALPHA, 10, 100));
+        // A short last object, which the upload of the forced epoch replaces. So the number of objects need not grow.
+        awaitStored(BTC, cluster.market(BTC).append(ALPHA, 1, 100));
         awaitStored(QUIET, 0);
         cluster.destroySite();
         expect(0, "", belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--accept-loss", "--node-id", 1));
@@ -346,11 +349,13 @@ class BackupFaultsTest
         Await.until("the empty standby's process reads", () -> isReadToEnd(cluster.beta()));
 
         // A standby's readers do not get the start of the forced epoch before a frame follows it.
-        final long objects = objectCount();
+        final long lostEpoch = newestStoredEpoch();
         cluster.start(ALPHA);
         cluster.alpha().awaitOwner(BTC, 2);
         final BackgroundCommand owner = cluster.files().start(ALPHA);
-        Await.until("the forced epoch is stored", () -> objectCount() > objects && isReadToEnd(cluster.beta()));
+        Await.until("the forced epoch is stored", () -> newestStoredEpoch() > lostEpoch, owner::output);
+        Await.until("the standby's process has caught up", () -> isReadToEnd(cluster.beta()),
+            () -> belay("status", cluster.beta().directory()) + standby.output());
         owner.close();
         Files.delete(first(".origin"));
 
@@ -363,9 +368,12 @@ class BackupFaultsTest
         return belay("status", node.directory()).out().matches("(?s).*\\nfiles-\\w+ +live +0 .*");
     }
 
-    private int objectCount()
+    private long newestStoredEpoch()
     {
-        return folder(BTC).toFile().list((parent, name) -> name.endsWith(".rest")).length;
+        final Path folder = folder(BTC);
+
+        return Stream.of(folder.toFile().list((parent, name) -> name.endsWith(".rest")))
+            .mapToLong((name) -> ObjectName.parse(folder.getFileName() + "/" + name).epoch()).max().orElse(0);
     }
 
     @Test
