@@ -3,6 +3,8 @@ package io.belay.system;
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
 import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Failures.connectFailure;
+import static io.belay.fixture.MarketActions.appendDurably;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,26 +74,13 @@ class RemoteAccessTest
             .outcomeHandler((outcome) -> {});
     }
 
-    private static Outcome append(final Market market, final int length)
-    {
-        final Outcome outcome = market.appendAndAwait(new UnsafeBuffer(new byte[length]), 0, length);
-        assertTrue(outcome.isDurable(), outcome::toString);
-
-        return outcome;
-    }
-
-    private static BelayException refusal(final BelayClient.Context context)
-    {
-        return assertThrows(BelayException.class, () -> BelayClient.connect(context).close());
-    }
-
     /** That port is for replication, not for clients. */
     @Test
     void shouldReportAddressWithoutListener()
     {
         try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded()))
         {
-            final BelayException silent = refusal(
+            final BelayException silent = connectFailure(
                 context(lonely.aeronDirectoryName()).remoteNode(BETA, cluster.get("belay.node.beta.endpoint"))
                     .connectTimeoutNs(1_500_000_000L));
             assertEquals(BelayException.Code.NO_NODE, silent.code(), silent::getMessage);
@@ -106,7 +95,7 @@ class RemoteAccessTest
         {
             Await.until("it answers in time", () -> // A busy machine may need more than one try.
             {
-                final BelayException other = refusal(
+                final BelayException other = connectFailure(
                     context(lonely.aeronDirectoryName()).remoteNode("gamma", cluster.get("belay.node.beta.clients"))
                         .connectTimeoutNs(1_500_000_000L));
 
@@ -122,7 +111,7 @@ class RemoteAccessTest
         try (BelayClient client = BelayClient.connect(context(alphasDriver)))
         {
             final Market market = client.market(HANDED_OVER);
-            append(market, 10);
+            appendDurably(market, 10);
             final Change change = client.operator().handOver(HANDED_OVER, BETA, TIMEOUT_NS);
             assertEquals(Change.Ending.DONE, change.ending(), change::toString);
 
@@ -136,7 +125,7 @@ class RemoteAccessTest
         try (BelayClient client = BelayClient.connect(context(alphasDriver).remote(true)))
         {
             assertEquals(ALPHA, client.nodeName());
-            append(client.market(HANDED_OVER), 10);
+            appendDurably(client.market(HANDED_OVER), 10);
         }
     }
 
@@ -152,14 +141,14 @@ class RemoteAccessTest
             final Market market = client.market(BTC);
             for (final int length : new int[]{0, 10, market.claimLengthMax(), 100_000, client.frameLengthMax()})
             {
-                final Outcome outcome = append(market, length);
+                final Outcome outcome = appendDurably(market, length);
                 assertTrue(outcome.appendTimeNs() <= outcome.ownerTimeNs() &&
                     outcome.ownerTimeNs() <= outcome.outcomeTimeNs() && outcome.outcomeTimeNs() <= outcome.receiveTimeNs(),
                     "times in order");
             }
 
             assertThrows(
-                IllegalArgumentException.class, () -> append(market, client.frameLengthMax() + 1), "longer than allowed");
+                IllegalArgumentException.class, () -> appendDurably(market, client.frameLengthMax() + 1), "longer than allowed");
 
             final Change change = client.operator().handOver(BTC, BETA, TIMEOUT_NS);
             assertEquals(Change.Ending.REFUSED, change.ending(), change::toString);

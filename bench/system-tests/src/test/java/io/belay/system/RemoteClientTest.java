@@ -2,6 +2,8 @@ package io.belay.system;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Failures.connectFailure;
+import static io.belay.fixture.MarketActions.appendDurably;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -92,19 +94,6 @@ class RemoteClientTest
             .outcomeHandler((outcome) -> outcomes.add(outcome.copy()));
     }
 
-    private static Outcome append(final Market market, final int length)
-    {
-        final Outcome outcome = market.appendAndAwait(new UnsafeBuffer(new byte[length]), 0, length);
-        assertTrue(outcome.isDurable(), outcome::toString);
-
-        return outcome;
-    }
-
-    private static BelayException refusal(final BelayClient.Context context)
-    {
-        return assertThrows(BelayException.class, () -> BelayClient.connect(context).close());
-    }
-
     @Test
     void shouldReportMissingAddress()
     {
@@ -112,7 +101,7 @@ class RemoteClientTest
         startBeta();
         cluster.start(ALPHA);
 
-        final BelayException unknown = refusal(context().remote(true));
+        final BelayException unknown = connectFailure(context().remote(true));
         assertEquals(BelayException.Code.NO_NODE, unknown.code());
         assertTrue(unknown.getMessage().contains("belay.node.NAME.clients"), unknown::getMessage);
 
@@ -133,7 +122,7 @@ class RemoteClientTest
         {
             assertEquals(ALPHA, client.nodeName());
             final Market market = client.market(BTC);
-            append(market, 8);
+            appendDurably(market, 8);
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[8]);
             for (int i = 0; i < count; i++)
             {
@@ -171,14 +160,14 @@ class RemoteClientTest
         beta.awaitState(BTC, "FOLLOWING");
         try (BelayClient client = BelayClient.connect(context().remote(true)))
         {
-            append(client.market(BTC), 8);
+            appendDurably(client.market(BTC), 8);
         }
 
         alpha.kill();
         try (BelayClient client = BelayClient.connect(context().remote(true)))
         {
             assertEquals(BETA, client.nodeName());
-            assertEquals(2, append(client.market(BTC), 8).txid());
+            assertEquals(2, appendDurably(client.market(BTC), 8).txid());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.belay.cli.append;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Commands.jsonValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.fixture.Cluster;
@@ -42,14 +42,6 @@ class AppendCommandTest
     {
         cluster = shared.cluster();
         market = shared.newMarket();
-    }
-
-    private static String value(final String json, final String key)
-    {
-        final Matcher matcher = Pattern.compile("\"" + key + "\":(\"[^\"]*\"|[-\\w.]+)").matcher(json);
-        assertTrue(matcher.find(), () -> key + " in " + json);
-
-        return matcher.group(1);
     }
 
     private CommandRun append(final String lines, final String... more) throws IOException
@@ -92,10 +84,10 @@ class AppendCommandTest
 
         final CommandRun json = append("four\n", "--format", "json", "--node", ALPHA);
         assertEquals(0, json.code(), json.err());
-        assertEquals("\"DURABLE\"", value(json.out(), "outcome"));
-        assertEquals("1", value(json.out(), "line"));
+        assertEquals("\"DURABLE\"", jsonValue(json.out(), "outcome"));
+        assertEquals("1", jsonValue(json.out(), "line"));
         assertEquals("", json.err());
-        assertEquals("4", value(json.out(), "txid"));
+        assertEquals("4", jsonValue(json.out(), "txid"));
 
         final CommandRun atStandby = append("five\n", "--node", BETA);
         assertEquals(0, atStandby.code(), atStandby.err());

@@ -2,18 +2,15 @@ package io.belay.cli.status;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Commands.jsonValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.client.Market;
@@ -96,24 +93,6 @@ class StatusCommandTest
         return Long.toString(entries.get(entries.size() - 1).position());
     }
 
-    private static String value(final String json, final String key)
-    {
-        final Matcher matcher = Pattern.compile("\"" + key + "\":(\"[^\"]*\"|[-\\w.]+)").matcher(json);
-        assertTrue(matcher.find(), () -> key + " in " + json);
-
-        return matcher.group(1);
-    }
-
-    private CommandRun append(final String lines, final String... more) throws IOException
-    {
-        final Path file = Files.writeString(directory.resolve("lines"), lines);
-        final List<String> args = new ArrayList<>(List.of(
-            "append", "--market", BTC, "--aeron-dir", cluster.aeronDirectory(), "--timeout", "20s", file.toString()));
-        args.addAll(List.of(more));
-
-        return CommandRun.of(args.toArray(new String[0]));
-    }
-
     @Test
     void shouldExitWith1WhileStandbyIsMissing()
     {
@@ -143,25 +122,25 @@ class StatusCommandTest
             market.appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10);
         }
 
-        Await.until("the standby shows all", () -> value(status(BETA, "--format", "json").out(), "txid").equals("3"));
+        Await.until("the standby shows all", () -> jsonValue(status(BETA, "--format", "json").out(), "txid").equals("3"));
         final CommandRun json = awaitStatus((out) ->
-            value(out, "committedTxid").equals("3") && value(out, "clients").equals("1") &&
-            value(out, "position").equals(lastPosition()) &&
-            value(out, "standbyPosition").equals(value(out, "position")), "--format", "json");
+            jsonValue(out, "committedTxid").equals("3") && jsonValue(out, "clients").equals("1") &&
+            jsonValue(out, "position").equals(lastPosition()) &&
+            jsonValue(out, "standbyPosition").equals(jsonValue(out, "position")), "--format", "json");
         assertEquals(0, json.code(), json.err());
         assertEquals(1, json.out().lines().count());
-        assertEquals("\"alpha\"", value(json.out(), "node"));
-        assertEquals("true", value(json.out(), "alive"));
-        assertEquals("false", value(json.out(), "starting"));
-        assertEquals("0", value(json.out(), "refusedTries"));
-        assertEquals("\"BTC-USD\"", value(json.out(), "market"));
-        assertEquals('"' + MarketId.toHex(MarketId.of(BTC)) + '"', value(json.out(), "id"));
-        assertEquals("\"owner\"", value(json.out(), "role"));
-        assertEquals("\"LIVE\"", value(json.out(), "state"));
-        assertEquals("2", value(json.out(), "w"));
-        assertEquals("3", value(json.out(), "txid"));
-        assertEquals("0", value(json.out(), "standbyLag"));
-        assertEquals("0", value(json.out(), "errorCount"));
+        assertEquals("\"alpha\"", jsonValue(json.out(), "node"));
+        assertEquals("true", jsonValue(json.out(), "alive"));
+        assertEquals("false", jsonValue(json.out(), "starting"));
+        assertEquals("0", jsonValue(json.out(), "refusedTries"));
+        assertEquals("\"BTC-USD\"", jsonValue(json.out(), "market"));
+        assertEquals('"' + MarketId.toHex(MarketId.of(BTC)) + '"', jsonValue(json.out(), "id"));
+        assertEquals("\"owner\"", jsonValue(json.out(), "role"));
+        assertEquals("\"LIVE\"", jsonValue(json.out(), "state"));
+        assertEquals("2", jsonValue(json.out(), "w"));
+        assertEquals("3", jsonValue(json.out(), "txid"));
+        assertEquals("0", jsonValue(json.out(), "standbyLag"));
+        assertEquals("0", jsonValue(json.out(), "errorCount"));
 
         final CommandRun text = awaitStatus((out) ->
             Pattern.compile("BTC-USD +owner +LIVE +1\\.1 +2 +3 +3 +" + lastPosition() + " +0").matcher(out).find());
@@ -181,7 +160,7 @@ class StatusCommandTest
         beta.crash();
         alpha.awaitState(BTC, "REPAIRING");
         Await.until(
-            "the error is shown", () -> !value(status(ALPHA, "--format", "json").out(), "errorCount").equals("0"));
+            "the error is shown", () -> !jsonValue(status(ALPHA, "--format", "json").out(), "errorCount").equals("0"));
         final CommandRun run = status(ALPHA);
         assertEquals(1, run.code());
         assertTrue(run.out().contains("standby beta is unresponsive"), run::out);
@@ -193,10 +172,10 @@ class StatusCommandTest
     }
 
     @Test
-    void shouldShowJournalStateOfStoppedNode() throws IOException
+    void shouldShowJournalStateOfStoppedNode()
     {
         startPair();
-        append("one\ntwo\n", "--node", ALPHA);
+        cluster.market(BTC).append(ALPHA, 2, 8);
         final String position = lastPosition();
         alpha.close();
         // The node's process is this JVM, so only the release of its counters shows that it has stopped.

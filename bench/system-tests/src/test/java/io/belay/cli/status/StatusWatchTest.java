@@ -2,6 +2,7 @@ package io.belay.cli.status;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Commands.jsonValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import io.belay.client.BelayClient;
@@ -92,14 +92,6 @@ class StatusWatchTest
         return CommandRun.of(args.toArray(new String[0]));
     }
 
-    private static String value(final String json, final String key)
-    {
-        final Matcher matcher = Pattern.compile("\"" + key + "\":(\"[^\"]*\"|[-\\w.]+)").matcher(json);
-        assertTrue(matcher.find(), () -> key + " in " + json);
-
-        return matcher.group(1);
-    }
-
     private void append(final BelayClient client, final String marketName, final int count)
     {
         final Market market = client.market(marketName);
@@ -145,10 +137,10 @@ class StatusWatchTest
         Await.until("the standby is missed", () -> !alpha.market(BTC).isLagKnown());
         final CommandRun json = watch(ALPHA, "--count", "1", "--format", "json", "--market", BTC);
         assertEquals(1, json.code(), json::toString);
-        assertEquals("null", value(json.out(), "standbyLag"));
-        assertEquals("0", value(json.out(), "ownLag"));
-        assertEquals("0", value(json.out(), "ownLagNs"));
-        assertTrue(Long.parseLong(value(json.out(), "standbyLagNs")) > 1_000_000_000L, json::out);
+        assertEquals("null", jsonValue(json.out(), "standbyLag"));
+        assertEquals("0", jsonValue(json.out(), "ownLag"));
+        assertEquals("0", jsonValue(json.out(), "ownLagNs"));
+        assertTrue(Long.parseLong(jsonValue(json.out(), "standbyLagNs")) > 1_000_000_000L, json::out);
         final CommandRun text = watch(ALPHA, "--count", "1");
         assertTrue(Pattern.compile("BTC-USD +REPAIRING +0 +0 +0 +- +\\? +\\? +\\d\\S* +- +-").matcher(text.out()).find(),
             text::out);
@@ -225,9 +217,9 @@ class StatusWatchTest
         assertEquals(3, lines.size(), run::out);
         for (final String line : lines)
         {
-            assertTrue(Double.parseDouble(value(line, "seconds")) >= 0.015, line);
-            assertEquals("0.0", value(line, "framesPerSecond"));
-            assertEquals("0", value(line, "standbyLag"));
+            assertTrue(Double.parseDouble(jsonValue(line, "seconds")) >= 0.015, line);
+            assertEquals("0.0", jsonValue(line, "framesPerSecond"));
+            assertEquals("0", jsonValue(line, "standbyLag"));
             assertTrue(line.startsWith("{\"node\":\"alpha\"") && line.endsWith("]}"), line);
         }
 
@@ -247,13 +239,13 @@ class StatusWatchTest
                 watchEvery("300ms", ALPHA, "--format", "json", "--count", "1", "--sort", "rate").out();
 
             return line.contains("\"markets\":[{\"market\":\"ETH-USD\"") &&
-                Double.parseDouble(value(line, "framesPerSecond")) > 0 &&
-                Double.parseDouble(value(line, "journalBytes")) > 0;
+                Double.parseDouble(jsonValue(line, "framesPerSecond")) > 0 &&
+                Double.parseDouble(jsonValue(line, "journalBytes")) > 0;
         });
         isSeen.set(true);
         final String standby = watch(BETA, "--format", "json", "--count", "1").out();
-        assertEquals("\"standby\"", value(standby, "role"));
-        assertEquals("null", value(standby, "standbyLag"));
+        assertEquals("\"standby\"", jsonValue(standby, "role"));
+        assertEquals("null", jsonValue(standby, "standbyLag"));
         join(appender);
     }
 
