@@ -185,11 +185,31 @@ final class FollowedMarket
                 provenPosition = Math.max(provenPosition, ceilingPosition);
                 ceilingPosition = Entry.position(buffer, offset);
             }
+            else if (isWholeEntries && Entry.WAL_FRAME != templateId && 0 == Entry.lastTxid(buffer, offset))
+            {
+                onEntryOfEmptyMarket(templateId, Entry.position(buffer, offset));
+            }
 
             if (Entry.position(buffer, offset) > consumedPosition)
             {
                 buffered.add(buffer, offset, length, 0);
             }
+        }
+    }
+
+    /**
+     * An EpochStart is its epoch's first ceiling, and EpochEstablished follows only once it is committed. Without this evidence,
+     * a standby's uploader would get no entry of a market that has no frames, and the market could not be rebuilt.
+     */
+    private void onEntryOfEmptyMarket(final int templateId, final long entryPosition)
+    {
+        if (Entry.EPOCH_START == templateId)
+        {
+            ceilingPosition = entryPosition;
+        }
+        else if (Entry.EPOCH_ESTABLISHED == templateId)
+        {
+            provenPosition = Math.max(provenPosition, ceilingPosition);
         }
     }
 

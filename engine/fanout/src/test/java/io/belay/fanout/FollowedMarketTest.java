@@ -362,6 +362,23 @@ class FollowedMarketTest
         assertEquals(3, whole.position().position());
     }
 
+    /** A standby knows commits only by txid. */
+    @Test
+    void shouldDeliverTheStartOfAnEmptyMarketOnceItsEpochIsEstablished()
+    {
+        final FollowedMarket whole = new FollowedMarket(MARKET, MarketId.of(MARKET), true);
+        whole.begin(ReadPosition.BEGINNING);
+        final Consumer<WalEntries> take = (entry) -> whole.onEntry(entry.buffer(), 0, entry.length());
+        take.accept(log.epochStart(ALPHA));
+        take.accept(log.epochStart(ALPHA));
+        assertEquals(0, whole.deliver((frame) -> { }, view, 100));
+
+        take.accept(log.epochEstablished());
+
+        assertEquals(2, whole.deliver((frame) -> { }, view, 100));
+        assertEquals(2, whole.position().position(), "EpochEstablished itself may not be committed");
+    }
+
     /** An operator has accepted the loss of entries that include no frame. */
     @Test
     void shouldContinueWhenDroppedCeilingsAreSuperseded()

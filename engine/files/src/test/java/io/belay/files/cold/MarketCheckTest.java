@@ -46,6 +46,20 @@ class MarketCheckTest extends ColdRig
         return CheckResult.of(check(), writer.progress(), () -> 0);
     }
 
+    /** The EpochStart is the only entry of an empty market that a standby knows to be committed. */
+    @Test
+    void shouldReportAnEmptyMarketAsUnknownUntilTheStandbyHasUploadedItsStart() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(2);
+        final ColdMarketWriter standby = feed(resume(node), node.entries(1, 1));
+        assertState(RecoveryPoint.State.UNKNOWN, "nothing has been uploaded", checkOf(standby).with(standby.progress()));
+
+        runSeconds(120, null, standby);
+
+        assertState(RecoveryPoint.State.OK, "", checkOf(standby).with(standby.progress()));
+        assertEquals(node.entries(1, 1), rebuilt(ALL));
+    }
+
     @Test
     void shouldReportMissingBeginningAsBrokenUntilSnapshotCoversIt() throws IOException
     {
