@@ -20,6 +20,7 @@ import io.belay.fixture.Cluster;
 import io.belay.runner.Replica;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
+import io.belay.wire.MarketId;
 
 /**
  * Runs every command of one version in a few situations. {@link CommandRecorder} records the results of a release, and
@@ -92,7 +93,8 @@ final class CommandScenario implements AutoCloseable
         }
 
         Files.writeString(directory.resolve("orders"), "buy\nsell\n");
-        Files.createDirectory(directory.resolve("cold"));
+        // A file in place of its folder makes the backup of one market fail, so that the status has a reason to show.
+        Files.createFile(Files.createDirectory(directory.resolve("cold")).resolve(MarketId.toHex(MarketId.of("ETH-USD"))));
         Files.writeString(Files.createFile(directory.resolve("secret"), PosixFilePermissions.asFileAttribute(
             PosixFilePermissions.fromString("rw-------"))), SecretFile.newSecret());
         variables.putAll(Map.of("$driver", cluster.aeronDirectory(), "$config", cluster.file(ALPHA).toString(),
