@@ -76,6 +76,7 @@ class KvCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldMeasurePutScanAndSizeAndLeaveNothingBehind() throws IOException
     {
         final BenchFile found = measure("put,scan,size");

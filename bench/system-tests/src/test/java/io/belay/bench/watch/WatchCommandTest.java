@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Goal;
@@ -49,6 +50,7 @@ class WatchCommandTest
 
     /** Whether the goals are met says nothing at these sizes, so the test checks what they are computed from. */
     @Test
+    @WholeBenchmark
     void shouldMeasureEveryGoal() throws IOException
     {
         final int code = bench("--quick --markets 3 --warmup 100ms --duration 300ms");
