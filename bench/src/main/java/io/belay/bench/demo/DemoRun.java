@@ -67,22 +67,20 @@ final class DemoRun extends Demo
             launchCoordinator();
         }
 
+        awaitAndPrintNode("standby", STANDBY, "");
+        awaitAndPrintNode("owner", OWNER, "  W=2");
+
         final History.Capacity room = new History.Capacity(config.count(), WINDOW, OrderEvent.LENGTH, true);
         try (History history = History.create(
             directories.shared().resolve(HISTORY), room, 1 + (new SecureRandom().nextLong() >>> 2), config.markets()))
         {
-            // The trading process starts together with the nodes, but sends nothing until they and the readers are ready.
-            history.limit(0);
-            final ChildProcess trader = processes.start("trader", traderCommand());
-            awaitAndPrintNode("standby", STANDBY, "");
-            awaitAndPrintNode("owner", OWNER, "  W=2");
-
+            history.limit(config.countBeforeFault());
             faultInjector = new FaultInjector(config, screen, cluster, history);
             screen.step("follow", "belay read --all --aeron-dir " + directories.aeron() + "  (run this in another terminal to " +
                 "watch)");
             try (DemoReaders readers = new DemoReaders(config.readers(), directories.aeron().toString(), config))
             {
-                trade(trader, coordinators, history);
+                trade(coordinators, history);
                 faultInjector.awaitRejoin();
                 readers.await(config.count());
 
@@ -202,11 +200,10 @@ final class DemoRun extends Demo
             String.format(Locale.ROOT, "node %-9s pid %d  journal=%s%s", name, node.pid(), directories.journal(name), suffix));
     }
 
-    private void trade(final ChildProcess child, final CoordinatorReadiness coordinators, final History history)
-        throws RunException, InterruptedException
+    private void trade(final CoordinatorReadiness coordinators, final History history) throws RunException, InterruptedException
     {
+        final ChildProcess child = processes.start("trader", traderCommand());
         processes.awaitReady(child);
-        history.limit(config.countBeforeFault());
         screen.result("trader", true, "sample process pid " + child.pid() + String.format(
             Locale.ROOT, "  %,d events, %d market%s, %s", config.count(), config.markets().size(),
             1 == config.markets().size() ? "" : "s", config.paceText()));
