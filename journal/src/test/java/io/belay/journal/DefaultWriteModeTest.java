@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Up to release 4599dc31 the default was QUEUE, so programs that never chose a mode have journals written in that one. */
+/** Up to release 4599dc31 the default was QUEUE, so programs that never chose a mode have journals written in that mode. */
 class DefaultWriteModeTest
 {
     private static final int COUNT = 5_000;

@@ -41,11 +41,11 @@ class BaselineTest
         assertMarksRounds(directory, new CompareCommand(), "--only", "baseline");
     }
 
-    /** No process starts, because the disk has no room for that many files. */
+    /** No process starts, because the disk has no space for that many files. */
     @Test
     void shouldMarkTheRoundsOfAddingFiles(@TempDir final Path directory) throws IOException
     {
-        assumeTrue(directory.toFile().getUsableSpace() < 1L << 45, "the disk has room for two billion files");
+        assumeTrue(directory.toFile().getUsableSpace() < 1L << 45, "the disk has space for two billion files");
 
         assertMarksRounds(directory, new FilesCommand(), "--only", "add", "--added", "2000000000");
     }

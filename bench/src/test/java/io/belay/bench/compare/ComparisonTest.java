@@ -82,7 +82,7 @@ class ComparisonTest
         order.add(step);
         if (failing.equals(step))
         {
-            throw new RunException(6, step + ": no room on the disk");
+            throw new RunException(6, step + ": the disk is full");
         }
     }
 
@@ -122,9 +122,9 @@ class ComparisonTest
 
         final Comparison comparison = run(2);
 
-        assertEquals(List.of("round " + round + ": " + step + ": no room on the disk"), found.failures());
+        assertEquals(List.of("round " + round + ": " + step + ": the disk is full"), found.failures());
         assertEquals(count, found.measurements().size());
-        assertTrue(screen.toString().contains("no room on the disk"), screen.toString());
+        assertTrue(screen.toString().contains("the disk is full"), screen.toString());
         assertTrue(Files.exists(comparison.directory("c", 1)));
         assertFalse(Files.exists(comparison.directory("a", 1)));
     }

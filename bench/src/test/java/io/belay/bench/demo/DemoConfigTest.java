@@ -44,6 +44,6 @@ class DemoConfigTest
     {
         assertTrue(config(0, 10, 1, false, 1).isRateMissed(18_999));
         assertFalse(config(0, 10, 1, false, 1).isRateMissed(19_001));
-        assertFalse(config(0, 10, 0, true, 1).isRateMissed(1), "as fast as possible is no rate");
+        assertFalse(config(0, 10, 0, true, 1).isRateMissed(1), "an unlimited rate cannot be missed");
     }
 }

@@ -185,7 +185,7 @@ class OwnerChangeTest
             appendDurably(market, "while alpha is left", 2);
         }
 
-        assertFalse(alpha.market(BTC).isOwner(), "an attempt of its own, which has ended, is no owner");
+        assertFalse(alpha.market(BTC).isOwner(), "an attempt that has ended does not make the node the owner");
         Await.until("alpha is still a spare", () -> alpha.market(BTC).isConfirmedSpare(), () -> alpha.status().markets());
     }
 

@@ -118,7 +118,7 @@ class CoordinatorTest
             "cluster", "files", "--members", follower[0] + "@" + follower[1]);
 
         running.remove().close();
-        Await.until("the others go on", () -> 1 == cluster("members", file).code(), () -> cluster("members", file));
+        Await.until("the other members continue", () -> 1 == cluster("members", file).code(), () -> cluster("members", file));
         assertTrue(cluster("status", file).out().contains(
             "the coordinators have a quorum. AWAY: " + members.all().get(0).name() + ". One more failure loses the quorum"));
         assertRefusal(2, "belay.coordination.member", "cluster", "members", "--self", "--config", file.toString());

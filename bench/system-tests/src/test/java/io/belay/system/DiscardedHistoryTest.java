@@ -86,7 +86,7 @@ class DiscardedHistoryTest
         Await.until("alone", () -> 1 == alone.market(BTC).w() && "LIVE".equals(alone.market(BTC).state()));
         append(atAlpha, 2);
         append(atAlpha, 3);
-        store(atAlpha, 3, "given up");
+        store(atAlpha, 3, "discarded");
         alpha.crash();
 
         beta = cluster.start(BETA);
@@ -96,13 +96,13 @@ class DiscardedHistoryTest
         alpha = cluster.start(ALPHA);
         alpha.awaitState(BTC, "DIVERGED");
         assertRestored(beta, 1, "both know it");
-        store(atBeta, 2, "goes on");
-        assertRestored(beta, 2, "goes on");
-        assertRestored(alpha, 3, "given up");
+        store(atBeta, 2, "continued");
+        assertRestored(beta, 2, "continued");
+        assertRestored(alpha, 3, "discarded");
 
         final Change change = atBeta.operator().assign(BTC, ALPHA, true, false, TIMEOUT_NS);
         assertTrue(change.isDone(), change::toString);
-        assertRestored(alpha, 2, "goes on");
+        assertRestored(alpha, 2, "continued");
         assertTrue(alpha.err().contains("as of txid 3 belongs to a discarded history"), alpha::err);
     }
 }

@@ -323,7 +323,7 @@ class DiskTest
             try (RefusingKernel holding = RefusingKernel.holding(alpha.pid(), directory))
             {
                 final long[] number = {1};
-                Await.until("appends go on", () -> append(atBeta, ++number[0]).isDurable(), alpha::output);
+                Await.until("appends continue", () -> append(atBeta, ++number[0]).isDurable(), alpha::output);
                 alpha.awaitLine("belay: the disk is stalled");
                 assertTrue(append(atBeta, ++number[0]).isDurable(), holding::toString);
             }

@@ -229,7 +229,7 @@ class EncryptedNodesTest
     {
         cluster.machine(ALPHA).writeSecrets("plain");
         cluster.machine(BETA).writeSecrets("plain");
-        cluster.with("belay.replica.timeout", "5s"); // A loaded machine is no reason to refuse.
+        cluster.with("belay.replica.timeout", "5s"); // A busy machine must not cause a refusal.
         final Map<String, RunningNode> nodes = Map.of(
             BETA, cluster.start(BETA, "belay.driver.embedded", "true"), ALPHA, cluster.start(ALPHA));
         nodes.get(ALPHA).awaitOwner(Cluster.BTC, 2);

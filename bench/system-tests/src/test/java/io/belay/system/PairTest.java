@@ -156,7 +156,7 @@ class PairTest
         assertTrue(plain.matches("(DURABLE txid=\\d+ w=2 us=\\d+\\R){50}"), plain);
 
         final AtomicLong shown = new AtomicLong();
-        Await.until("an early word", () -> // A heartbeat tells the replicas to send early acknowledgements.
+        Await.until("an early acknowledgement", () -> // A heartbeat tells the replicas to send early acknowledgements.
         {
             final String both = CommandRun.of(append).out();
             assertTrue(both.matches("(DURABLE txid=\\d+ w=2 us=\\d+( held-us=\\d+)?\\R){50}"), both);

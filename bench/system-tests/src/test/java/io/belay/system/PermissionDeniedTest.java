@@ -69,7 +69,7 @@ class PermissionDeniedTest
         final ProcessBuilder java = Child.java(PermissionDeniedTest.class.getName(), commands.toArray(new String[0]));
         if (Files.isReadable(closed.get(0)))
         {
-            assumeTrue(isKeptOut(closed.get(0)), "root passes every door here, and there is no setpriv to take that from it");
+            assumeTrue(isKeptOut(closed.get(0)), "root ignores file permissions, and setpriv is not installed");
             java.command().addAll(0, WITHOUT_PRIVILEGES);
         }
 
@@ -168,7 +168,7 @@ class PermissionDeniedTest
                 "read --aeron-dir " + cluster.aeronDirectory() + " --all --limit 2");
             if (Files.isWritable(live))
             {
-                assumeTrue(isKeptOut(close(Files.createFile(root.resolve("door")))), "root passes every door here");
+                assumeTrue(isKeptOut(close(Files.createFile(root.resolve("probe")))), "root ignores file permissions");
                 java.command().addAll(0, WITHOUT_PRIVILEGES);
             }
 

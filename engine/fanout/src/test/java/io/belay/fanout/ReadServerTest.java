@@ -273,7 +273,7 @@ class ReadServerTest
         run(reader, 200);
         for (int i = 0; i < 60; i++)
         {
-            append("while it stood still");
+            append("while it was stalled");
             nowNs += TimeUnit.SECONDS.toNanos(1);
             server.doWork();
         }

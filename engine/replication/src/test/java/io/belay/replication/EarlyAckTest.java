@@ -50,7 +50,7 @@ class EarlyAckTest
         cluster.requestEarlyAcks();
 
         append("a", cluster.alpha, cluster.alpha);
-        assertEquals(List.of(), cluster.held, "though that one has synced");
+        assertEquals(List.of(), cluster.held, "although that replica has fsynced");
 
         work(cluster.beta);
         assertEquals(List.of("1 as 1"), cluster.held);

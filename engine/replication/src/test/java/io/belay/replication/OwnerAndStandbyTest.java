@@ -528,13 +528,13 @@ class OwnerAndStandbyTest
         cluster.run(10);
         cluster.clientStreams = (streamId) ->
         {
-            throw new IllegalStateException("no room for buffers");
+            throw new IllegalStateException("not enough space for buffers");
         };
         cluster.requestSession();
         cluster.run(10);
 
         assertEquals(1, cluster.errors.size(), cluster.errors::toString);
-        assertTrue(cluster.errors.get(0).getMessage().contains("no room for buffers"), cluster.errors::toString);
+        assertTrue(cluster.errors.get(0).getMessage().contains("not enough space for buffers"), cluster.errors::toString);
         assertEquals(1, cluster.owner.sessionCount());
         cluster.append("b");
         cluster.run(10);

@@ -39,7 +39,7 @@ class DriverLossDetectorTest
         watch.onClosed();
 
         assertEquals(List.of(loss), losses);
-        assertEquals(List.of(loss), errors, "the end of its thread is no news");
+        assertEquals(List.of(loss), errors, "the end of its thread is not reported again");
         assertTrue(AeronStreams.isStandstill(loss));
     }
 

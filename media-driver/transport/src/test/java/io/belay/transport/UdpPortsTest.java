@@ -24,7 +24,7 @@ class UdpPortsTest
     @Test
     void shouldAvoidEphemeralPortRange() throws IOException
     {
-        assumeTrue(Files.exists(GIVEN_AWAY), "this is no Linux");
+        assumeTrue(Files.exists(GIVEN_AWAY), "this system is not Linux");
         final int first = Integer.parseInt(Files.readAllLines(GIVEN_AWAY).get(0).split("\\s+", 2)[0]);
         assumeTrue(first >= 32_768, "this machine gives away more ports than usual");
 

@@ -287,7 +287,7 @@ class ScriptsTest
         assertEquals(2, builds());
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(5)));
         system.run(belay, "demo");
-        assertEquals(2, builds(), "it is no part of the product");
+        assertEquals(2, builds(), "it is not part of the product");
         system.run(belay, "bench", "parts");
         assertEquals(3, builds());
     }
@@ -490,7 +490,7 @@ class ScriptsTest
 
         touch("bench/peers/src/main/P.java", 5);
         system.run(belay, "demo");
-        assertEquals(2, builds(), "it is no part of the product");
+        assertEquals(2, builds(), "it is not part of the product");
         system.run(belay, "bench", "compare");
         assertEquals(3, builds());
 

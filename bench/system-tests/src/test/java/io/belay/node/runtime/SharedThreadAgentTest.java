@@ -144,10 +144,10 @@ class SharedThreadAgentTest
         };
 
         standIn.offerDuring(agent("journal", 1));
-        steps.add("the node goes on");
+        steps.add("the node continues");
 
         assertEquals(1, looks.get());
-        assertEquals(List.of("journal", "the stand-in is done", "the node goes on"), steps);
+        assertEquals(List.of("journal", "the stand-in is done", "the node continues"), steps);
     }
 
     @Test

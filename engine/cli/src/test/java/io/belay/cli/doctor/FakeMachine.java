@@ -86,7 +86,7 @@ public final class FakeMachine implements Network
     {
         if (null == queryResult)
         {
-            throw new DriverRefusedException("no room");
+            throw new DriverRefusedException("not enough space");
         }
 
         return queryResult;

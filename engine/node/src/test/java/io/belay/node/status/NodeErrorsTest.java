@@ -54,6 +54,6 @@ class NodeErrorsTest
 
         assertEquals(2, lines("the standby is silent"));
         assertEquals(1, lines("the standby is heard now"));
-        assertEquals(2, errors.count(), "an end is no error");
+        assertEquals(2, errors.count(), "the end of a problem is not an error");
     }
 }

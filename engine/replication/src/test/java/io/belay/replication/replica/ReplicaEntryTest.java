@@ -143,7 +143,7 @@ class ReplicaEntryTest
         replica.recordedOutput.isBlocked = false;
         replica.core.flush();
 
-        assertEquals(List.of(), replica.recordedOutput.acks, "a stated position is no ack");
+        assertEquals(List.of(), replica.recordedOutput.acks, "a reported position is not an ack");
     }
 
     @Test

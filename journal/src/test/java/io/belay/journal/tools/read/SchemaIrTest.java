@@ -88,7 +88,7 @@ class SchemaIrTest
             assertTrue(ir.hasEntryPrefix(templateId), "template " + templateId);
         }
 
-        assertFalse(ir.hasEntryPrefix(40993), "an ack is no entry");
+        assertFalse(ir.hasEntryPrefix(40993), "an ack is not an entry");
         assertFalse(ir.hasEntryPrefix(1), "no message at all");
     }
 

@@ -30,7 +30,7 @@ class StopSignalTest
             {
                 System.out.println("waiting, " + stop.isProcessExiting());
                 stop.await();
-                System.out.println("would end with " + StopSignal.unlessSignalled(4));
+                System.out.println("would exit with " + StopSignal.unlessSignalled(4));
                 new CountDownLatch(1).await();
             }
         }
@@ -55,7 +55,7 @@ class StopSignalTest
         {
             assertEquals("waiting, false", process.inputReader().readLine());
             new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor();
-            assertEquals("would end with 0", process.inputReader().readLine());
+            assertEquals("would exit with 0", process.inputReader().readLine());
             assertEquals(exitCode, process.waitFor());
         }
         finally
