@@ -354,7 +354,8 @@ class BackupFaultsTest
         cluster.alpha().awaitOwner(BTC, 2);
         final BackgroundCommand owner = cluster.files().start(ALPHA);
         Await.until("the forced epoch is stored", () -> newestStoredEpoch() > lostEpoch, owner::output);
-        Await.until("the standby's process has caught up", () -> isReadToEnd(cluster.beta()),
+        Await.until("the standby's process has caught up", // Its lag is also 0 while the standby is still empty.
+            () -> 11 == cluster.beta().market(BTC).committedTxid() && isReadToEnd(cluster.beta()),
             () -> belay("status", cluster.beta().directory()) + standby.output());
         owner.close();
         Files.delete(first(".origin"));
