@@ -65,6 +65,19 @@ class TestScriptTest
         assertTrue(run(1, "scripts/test").err().contains("no test ran in these classes: x.CTest\n"));
     }
 
+    /** Surefire names the report after JUnit's engine if a test class is invalid. */
+    @Test
+    void shouldCountAReportWithASpaceInItsName() throws Exception
+    {
+        system.file("report.xml", PASSED + FAILED + "</testsuite>\n");
+        system.program("mvn",
+            BUILD + " a/target/surefire-reports\ncp report.xml 'a/target/surefire-reports/TEST-JUnit Jupiter.xml'");
+
+        final FakeSystem.Outcome outcome = run(1, "scripts/test");
+
+        assertTrue(outcome.out().endsWith("\n1 passed, 2 failed, 0 skipped\n"), outcome::toString);
+    }
+
     @Test
     void shouldFailWhenAClassWithoutAnExcludedTagHasNoResults() throws Exception
     {
