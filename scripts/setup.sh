@@ -118,11 +118,11 @@ huge_pages_flag()
 
 # Runs Maven with the selected Java, without prompts, colours or progress bars. The C2 compiler is disabled because a build is too
 # short to repay its cost, which halves the CPU time of javac. The initial heap is enlarged because a small one spends a tenth of
-# that time on garbage collection.
+# that time on garbage collection. Downloads are not resumed, because the threads of Maven 3.8 would share one partial file.
 run_maven()
 {
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
-        -XX:ReservedCodeCacheSize=128m $(huge_pages_flag) ${MAVEN_OPTS:-}" \
+        -XX:ReservedCodeCacheSize=128m -Daether.connector.resumeDownloads=false $(huge_pages_flag) ${MAVEN_OPTS:-}" \
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") "$MAVEN" -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
