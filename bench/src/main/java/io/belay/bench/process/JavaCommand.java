@@ -85,7 +85,7 @@ public final class JavaCommand
 
     /**
      * Uses a class data sharing archive for a faster start. An archive is valid for one build only, and its jars must come first
-     * on the class path.
+     * on the class path. They replace the jars that are there, which include libraries that only the tests use.
      *
      * @param archive the archive, which need not exist. A file with the added suffix {@code .path} lists its jars.
      * @return a command that uses the archive, or this command if the archive is missing or stale.
@@ -97,7 +97,7 @@ public final class JavaCommand
             final Set<String> entries = new LinkedHashSet<>(entries(Files.readString(Path.of(archive + ".path"))));
             final boolean isStale = entries.stream().anyMatch(
                 (jar) -> new File(jar).lastModified() > archive.toFile().lastModified());
-            entries.addAll(entries(classPath));
+            entries(classPath).stream().filter((entry) -> !entry.endsWith(".jar")).forEach(entries::add);
 
             return isStale ? this :
                 with(List.of("-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",

@@ -58,7 +58,7 @@ class JavaCommandTest
     }
 
     @Test
-    void shouldPutTheJarsOfAnArchiveFirst(@TempDir final Path directory) throws IOException
+    void shouldReplaceTheJarsWithThoseOfAnArchive(@TempDir final Path directory) throws IOException
     {
         final Path archive = directory.resolve("a.jsa");
         final JavaCommand java = new JavaCommand("java", List.of(), "classes:c.jar:b.jar:");
@@ -67,7 +67,7 @@ class JavaCommandTest
         Files.writeString(directory.resolve("a.jsa.path"), "a.jar:b.jar");
         assertEquals(
             List.of("java", "-XX:SharedArchiveFile=" + archive, "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes:c.jar", "io.belay.cli.Belay"),
+                "-XX:-BytecodeVerificationRemote", "-cp", "a.jar:b.jar:classes", "io.belay.cli.Belay"),
             java.withArchive(archive).with(List.of()));
 
         Files.writeString(directory.resolve("a.jsa.path"), directory.resolve("a.jsa.path").toString());
