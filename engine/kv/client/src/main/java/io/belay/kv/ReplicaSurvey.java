@@ -74,6 +74,10 @@ final class ReplicaSurvey
 
     private void probeAll()
     {
+        // A status does not name its request. One that an earlier call left unread may be of any age, so read those first.
+        connection.await((nowNs) -> replicas.connections().stream()
+            .noneMatch((replica) -> replica.isStatusPending() && replica.isAlive(nowNs)), TIMEOUT_NS);
+
         for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
             final int known = replicas.connections().size();

@@ -239,9 +239,15 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
         for (int i = 0; i < 4; i++)
         {
             cycle.doWork(nowNs);
-            alpha.poll();
-            beta.poll();
+            runReplicas();
         }
+    }
+
+    /** Lets the replicas respond to the requests that they have received. */
+    void runReplicas()
+    {
+        alpha.poll();
+        beta.poll();
     }
 
     @Override

@@ -1,0 +1,116 @@
+package io.belay.kv;
+
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.belay.client.log.LogAppender;
+import io.belay.transport.TransportException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ReplicaSurveyTest
+{
+    private final StubStore store = new StubStore();
+    private final Connection connection = new Connection(new BelayStore.Context("stock"), new Environment());
+    private final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
+    private long nowNs;
+
+    /** A slow call probes the replicas, and may return before it has read their responses. */
+    @BeforeEach
+    void leaveResponsesUnread()
+    {
+        assertNotNull(survey.status().get("alpha"));
+        connection.first.replicas.probe(nowNs);
+        connection.first.replicas.sendHellos();
+        store.runReplicas();
+        nowNs += TimeUnit.HOURS.toNanos(1);
+    }
+
+    @Test
+    void shouldNotReportAReplicaThatHasDiedSinceItsLastResponse()
+    {
+        store.alpha.isStopped = true;
+
+        final Map<String, CopyStatus> replicas = survey.status();
+
+        assertNull(replicas.get("alpha"));
+        assertNotNull(replicas.get("beta"));
+    }
+
+    @Test
+    void shouldReportTheCurrentStatus()
+    {
+        store.beta.isOwner = true;
+
+        assertTrue(survey.status().get("beta").isOwner());
+    }
+
+    /** The replicas run, and the clock advances, only while the client waits. */
+    private final class Environment implements ClientEnvironment
+    {
+        @Override
+        public long nanoTime()
+        {
+            return nowNs;
+        }
+
+        @Override
+        public long randomSeed()
+        {
+            return 1;
+        }
+
+        @Override
+        public ReplicaSelector.Dialer dialer(final String shard)
+        {
+            return store;
+        }
+
+        @Override
+        public LogAppender log(final ReplicaSelector replicas)
+        {
+            return store;
+        }
+
+        @Override
+        public void idle(final int work, final long remainingNs)
+        {
+            sleep(remainingNs);
+        }
+
+        @Override
+        public void sleep(final long ns)
+        {
+            nowNs += ns;
+            store.runReplicas();
+        }
+
+        @Override
+        public void wake()
+        {
+            // Only one thread uses the client.
+        }
+
+        @Override
+        public String describeLoss(final TransportException cause)
+        {
+            return cause.getMessage();
+        }
+
+        @Override
+        public void closeLogs()
+        {
+            // The stub has nothing to release.
+        }
+
+        @Override
+        public void close()
+        {
+            // The stub has nothing to release.
+        }
+    }
+}
