@@ -199,6 +199,16 @@ final class Connection implements AutoCloseable
         }
     }
 
+    /**
+     * Asks the replicas of shards for their status. A status does not name its request, so this first reads those that earlier
+     * calls have left unread, which may be of any age.
+     */
+    void requestStatus(final List<ShardConnection> shards)
+    {
+        await((nowNs) -> true, 0);
+        shards.forEach((shard) -> shard.replicas.probe(nanoTime()));
+    }
+
     /** Runs the duty cycle until the condition is met, and returns false if the timeout expires first. */
     boolean await(final LongPredicate condition, final long timeoutNs)
     {
@@ -447,7 +457,7 @@ final class Connection implements AutoCloseable
     {
         if (!isUpgraded())
         {
-            first.replicas.probe(nanoTime());
+            requestStatus(List.of(first));
             if (!await((nowNs) -> null != first.replicas.selected() && !first.replicas.selected().isStatusPending(), first))
             {
                 throw failures.noStore(first);

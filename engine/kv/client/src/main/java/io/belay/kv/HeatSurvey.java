@@ -77,7 +77,7 @@ final class HeatSurvey
     private void survey(final List<ShardConnection> targets, final boolean isSharded)
     {
         final long startNs = connection.nanoTime();
-        targets.forEach((shard) -> shard.replicas.probe(startNs));
+        connection.requestStatus(targets);
         connection.await((nowNs) -> targets.stream().allMatch((shard) ->
             (null != shard.replicas.selected() && nowNs - startNs >= STATUS_TIMEOUT_NS) ||
             shard.replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending)), timeoutNs);

@@ -19,11 +19,13 @@ final class ReplicaSurvey
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Connection connection;
+    private final ShardConnection shard;
     private final ReplicaSelector replicas;
 
     ReplicaSurvey(final Connection connection, final ShardConnection shard)
     {
         this.connection = connection;
+        this.shard = shard;
         replicas = shard.replicas;
     }
 
@@ -74,14 +76,10 @@ final class ReplicaSurvey
 
     private void probeAll()
     {
-        // A status does not name its request. One that an earlier call left unread may be of any age, so read those first.
-        connection.await((nowNs) -> replicas.connections().stream()
-            .noneMatch((replica) -> replica.isStatusPending() && replica.isAlive(nowNs)), TIMEOUT_NS);
-
         for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
             final int known = replicas.connections().size();
-            replicas.probe(connection.nanoTime());
+            connection.requestStatus(List.of(shard));
             if (0 == round || known != replicas.connections().size())
             {
                 connection.await((nowNs) -> replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending),

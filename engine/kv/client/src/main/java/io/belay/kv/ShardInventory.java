@@ -63,7 +63,7 @@ record ShardInventory(
         final List<ShardConnection> pending = new ArrayList<>();
         final List<ShardConnection> used = new ArrayList<>();
         markets.forEach((market) -> pending.add(connection.router.shard(connection.router.nameOf(market))));
-        pending.forEach((shard) -> shard.replicas.probe(connection.nanoTime()));
+        connection.requestStatus(pending);
         connection.await((nowNs) ->
         {
             pending.stream().filter((shard) -> shard.replicas.isServedOrEmpty() && null != shard.replicas.selected())

@@ -344,7 +344,7 @@ public final class Shards
         connection.withLock(() ->
         {
             final ShardConnection shard = connection.router.shard(connection.router.nameOf(market));
-            shard.replicas.probe(connection.nanoTime());
+            connection.requestStatus(List.of(shard));
             if (!connection.await((nowNs) -> shard.replicas.isServedOrEmpty(), shard))
             {
                 throw new StoreException(Result.NO_STORE, "nothing was changed: " +

@@ -19,7 +19,7 @@ class ReplicaSurveyTest
     private final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
     private long nowNs;
 
-    /** A slow call probes the replicas, and may return before it has read their responses. */
+    /** A call may probe the replicas, and return before it has read their responses. */
     @BeforeEach
     void leaveResponsesUnread()
     {
