@@ -42,6 +42,28 @@ final class OwnerTasks implements AutoCloseable
     private final String node;
     private final String clientName;
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-runner-task"));
+    /** Keeps the interrupt from a task that is closing its client. Aeron would print an error, and not wait for its thread. */
+    private final Object closeLock = new Object();
+
+    /** The client of one task. */
+    private final class TaskClient implements AutoCloseable
+    {
+        private final BelayClient client;
+
+        TaskClient(final BelayClient.Context context)
+        {
+            client = BelayClient.connect(context);
+        }
+
+        @Override
+        public void close()
+        {
+            synchronized (closeLock)
+            {
+                client.close();
+            }
+        }
+    }
 
     OwnerTasks(final Replica.Context config, final String node, final String clientName)
     {
@@ -81,8 +103,9 @@ final class OwnerTasks implements AutoCloseable
 
     private void upload(final SnapshotScheduler.Summary summary, final Path file, final boolean isRemote)
     {
-        try (BelayClient client = BelayClient.connect(context().remote(isRemote)))
+        try (TaskClient task = new TaskClient(context().remote(isRemote)))
         {
+            final BelayClient client = task.client;
             final Market market = openMarket(client);
             final SnapshotOutcome outcome =
                 client.snapshot(config.market, summary.txid(), file, STORE_TIMEOUT_NS, SnapshotProgress.NONE);
@@ -143,8 +166,9 @@ final class OwnerTasks implements AutoCloseable
 
     private boolean isOwnerHealthy(final boolean isRemote)
     {
-        try (BelayClient client = BelayClient.connect(context().remote(isRemote).outcomeTimeoutNs(PROBE_TIMEOUT_NS)))
+        try (TaskClient task = new TaskClient(context().remote(isRemote).outcomeTimeoutNs(PROBE_TIMEOUT_NS)))
         {
+            final BelayClient client = task.client;
             final Market market = openMarket(client);
             final String owner = market.ownerName();
             final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME_BYTES_MAX]);
@@ -159,8 +183,9 @@ final class OwnerTasks implements AutoCloseable
 
     private void promote()
     {
-        try (BelayClient client = BelayClient.connect(context()))
+        try (TaskClient task = new TaskClient(context()))
         {
+            final BelayClient client = task.client;
             final Change change = client.operator().promote(config.market, false, HANDOVER_TIMEOUT_NS);
             if (!change.isDone())
             {
@@ -192,6 +217,11 @@ final class OwnerTasks implements AutoCloseable
     @Override
     public void close()
     {
-        DriverConnection.stop(executor);
+        synchronized (closeLock)
+        {
+            executor.shutdownNow();
+        }
+
+        DriverConnection.awaitEnd(executor);
     }
 }
