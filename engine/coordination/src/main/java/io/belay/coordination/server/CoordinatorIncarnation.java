@@ -17,6 +17,7 @@ import io.aeron.Counter;
 import io.aeron.archive.Archive;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
@@ -53,6 +54,8 @@ final class CoordinatorIncarnation implements AutoCloseable
     private volatile Counter electionState;
     private volatile Counter role;
     private volatile AgentRunner agentRunner;
+    /** Aeron does not retry if the service cannot join the log. The member would then vote, but apply nothing. */
+    private volatile boolean hasServiceFailedToJoin;
     private volatile boolean isClosing;
 
     /**
@@ -128,7 +131,7 @@ final class CoordinatorIncarnation implements AutoCloseable
                     service, log, this::isLeader, directory, contexts.archiveClient(aeron), SystemNanoClock.INSTANCE),
                 new StalledLeaderDetector(archive.context().archiveMarkFile()::activityTimestampVolatile, this::isLeader,
                     this::resignLeadership, SystemNanoClock.INSTANCE),
-                watchdog.attach(() -> !isElecting(), log::isOpen))));
+                watchdog.attach(() -> !isElecting() && !hasServiceFailedToJoin, log::isOpen))));
         AgentRunner.startOnThread(agentRunner, threads);
     }
 
@@ -207,6 +210,11 @@ final class CoordinatorIncarnation implements AutoCloseable
     /** Forwards an error, except during shutdown, when the components report each other's disappearance. */
     private void onError(final Throwable error)
     {
+        if (error instanceof ClusterException && String.valueOf(error.getMessage()).contains("log must be contiguous"))
+        {
+            hasServiceFailedToJoin = true;
+        }
+
         if (!isClosing)
         {
             errorHandler.onError(error);

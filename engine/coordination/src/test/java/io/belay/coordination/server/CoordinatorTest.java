@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import io.aeron.Aeron;
 import io.aeron.cluster.ClusterControl;
 import io.aeron.cluster.RecordingLog;
+import io.aeron.cluster.client.ClusterException;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.cluster.GroupMembers;
@@ -128,6 +129,27 @@ class CoordinatorTest
         Files.write(directory.resolve("c1/cluster/node-state.dat"), new byte[1 << 20]);
         group.start("c1");
         assertEquals("c1 of c1", Files.readString(directory.resolve("c1/member")));
+    }
+
+    /** The race in Aeron that causes this error is too rare to provoke, so the test reports the error itself. */
+    @Test
+    void shouldRestartWhenItsServiceCannotJoinTheLog()
+    {
+        final List<ErrorHandler> incarnations = new CopyOnWriteArrayList<>();
+        try (Coordinator member = Coordinator.prepare(Group.onFreePorts(1), "c1", directory, (context) ->
+        {
+            incarnations.add(context.errorHandler());
+
+            return MediaDriver.launch(context);
+        }, (error) -> {}, () -> {}))
+        {
+            member.start(CoordinatorLog.Listener.NONE);
+
+            incarnations.get(0).onError(
+                new ClusterException("Cluster log must be contiguous for joining image: expectedPosition=96 joinPosition=864"));
+
+            Await.until("the coordinator restarts", () -> incarnations.size() > 1);
+        }
     }
 
     /** Writing to a mapped page on a full tmpfs throws such an Error. */
