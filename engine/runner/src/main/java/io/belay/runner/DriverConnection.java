@@ -57,13 +57,7 @@ final class DriverConnection implements AutoCloseable
     static void stop(final ExecutorService connector)
     {
         connector.shutdownNow();
-        awaitEnd(connector);
-    }
-
-    /** Waits for the tasks of an executor that has been shut down. */
-    static void awaitEnd(final ExecutorService executor)
-    {
-        Interrupts.runUninterruptibly(() -> executor.awaitTermination(2 * CLIENT_TIMEOUT_NS, TimeUnit.NANOSECONDS));
+        Interrupts.runUninterruptibly(() -> connector.awaitTermination(2 * CLIENT_TIMEOUT_NS, TimeUnit.NANOSECONDS));
     }
 
     /**

@@ -42,28 +42,6 @@ final class OwnerTasks implements AutoCloseable
     private final String node;
     private final String clientName;
     private final ExecutorService executor = Executors.newCachedThreadPool(Daemons.factory("belay-runner-task"));
-    /** Keeps the interrupt from a task that is closing its client. Aeron would print an error, and not wait for its thread. */
-    private final Object closeLock = new Object();
-
-    /** The client of one task. */
-    private final class TaskClient implements AutoCloseable
-    {
-        private final BelayClient client;
-
-        TaskClient(final BelayClient.Context context)
-        {
-            client = BelayClient.connect(context);
-        }
-
-        @Override
-        public void close()
-        {
-            synchronized (closeLock)
-            {
-                client.close();
-            }
-        }
-    }
 
     OwnerTasks(final Replica.Context config, final String node, final String clientName)
     {
@@ -103,9 +81,8 @@ final class OwnerTasks implements AutoCloseable
 
     private void upload(final SnapshotScheduler.Summary summary, final Path file, final boolean isRemote)
     {
-        try (TaskClient task = new TaskClient(context().remote(isRemote)))
+        try (BelayClient client = BelayClient.connect(context().remote(isRemote)))
         {
-            final BelayClient client = task.client;
             final Market market = openMarket(client);
             final SnapshotOutcome outcome =
                 client.snapshot(config.market, summary.txid(), file, STORE_TIMEOUT_NS, SnapshotProgress.NONE);
@@ -166,9 +143,8 @@ final class OwnerTasks implements AutoCloseable
 
     private boolean isOwnerHealthy(final boolean isRemote)
     {
-        try (TaskClient task = new TaskClient(context().remote(isRemote).outcomeTimeoutNs(PROBE_TIMEOUT_NS)))
+        try (BelayClient client = BelayClient.connect(context().remote(isRemote).outcomeTimeoutNs(PROBE_TIMEOUT_NS)))
         {
-            final BelayClient client = task.client;
             final Market market = openMarket(client);
             final String owner = market.ownerName();
             final UnsafeBuffer frame = new UnsafeBuffer(new byte[FRAME_BYTES_MAX]);
@@ -183,9 +159,8 @@ final class OwnerTasks implements AutoCloseable
 
     private void promote()
     {
-        try (TaskClient task = new TaskClient(context()))
+        try (BelayClient client = BelayClient.connect(context()))
         {
-            final BelayClient client = task.client;
             final Change change = client.operator().promote(config.market, false, HANDOVER_TIMEOUT_NS);
             if (!change.isDone())
             {
@@ -217,11 +192,6 @@ final class OwnerTasks implements AutoCloseable
     @Override
     public void close()
     {
-        synchronized (closeLock)
-        {
-            executor.shutdownNow();
-        }
-
-        DriverConnection.awaitEnd(executor);
+        DriverConnection.stop(executor);
     }
 }

@@ -1,6 +1,8 @@
 package io.belay.transport;
 
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -58,14 +60,17 @@ public final class AeronStreams implements Streams, AutoCloseable
     private final boolean isOwner;
     private final DriverLossDetector lossDetector;
     private final ClientConductorIdleStrategy conductorIdle;
+    /** Empty if the application runs the conductor itself, or owns the client. */
+    private final AtomicReference<Thread> conductorThread;
 
     private AeronStreams(final Aeron aeron, final boolean isOwner, final DriverLossDetector lossDetector,
-        final ClientConductorIdleStrategy conductorIdle)
+        final ClientConductorIdleStrategy conductorIdle, final AtomicReference<Thread> conductorThread)
     {
         this.aeron = aeron;
         this.isOwner = isOwner;
         this.lossDetector = lossDetector;
         this.conductorIdle = conductorIdle;
+        this.conductorThread = conductorThread;
         aeron.addCloseHandler(lossDetector::onClosed);
     }
 
@@ -163,8 +168,17 @@ public final class AeronStreams implements Streams, AutoCloseable
             context.idleStrategy(conductorIdle);
         }
 
+        final AtomicReference<Thread> conductorThread = new AtomicReference<>();
+        final ThreadFactory threads = context.threadFactory();
+        context.threadFactory((task) ->
+        {
+            conductorThread.set(threads.newThread(task));
+
+            return conductorThread.get();
+        });
+
         return new AeronStreams(Aeron.connect(context.errorHandler(lossDetector).epochClock(time)), true, lossDetector,
-            conductorIdle);
+            conductorIdle, conductorThread);
     }
 
     /**
@@ -176,7 +190,8 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public static AeronStreams around(final Aeron aeron, final DriverListener listener)
     {
-        return new AeronStreams(aeron, false, new DriverLossDetector((ex) -> {}, listener), new ClientConductorIdleStrategy(0));
+        return new AeronStreams(aeron, false, new DriverLossDetector((ex) -> {}, listener), new ClientConductorIdleStrategy(0),
+            new AtomicReference<>());
     }
 
     /**
@@ -429,9 +444,23 @@ public final class AeronStreams implements Streams, AutoCloseable
     public void close()
     {
         lossDetector.expectClose();
-        if (isOwner)
+        if (!isOwner)
         {
-            Interrupts.runCleared(aeron::close); // Aeron does not join its thread while interrupted.
+            return;
+        }
+
+        if (null == conductorThread.get())
+        {
+            Interrupts.runCleared(aeron::close);
+            return;
+        }
+
+        // Another thread closes the client, because an interrupt would make Aeron print an error and not wait for its conductor.
+        final Thread closer = Daemons.create("aeron-client-close", aeron::close);
+        closer.start();
+        if (Thread.currentThread() != conductorThread.get())
+        {
+            Interrupts.runUninterruptibly(closer::join);
         }
     }
 }

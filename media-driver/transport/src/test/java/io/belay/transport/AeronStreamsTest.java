@@ -10,6 +10,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.BufferClaim;
@@ -68,6 +70,39 @@ class AeronStreamsTest
 
         assertThrows(TransportException.class, () -> out.claim(8));
         assertThrows(TransportException.class, () -> out.offer(message, 0, 8));
+    }
+
+    @Test
+    void shouldFinishClosingWhenInterruptedMeanwhile()
+    {
+        final Thread caller = Thread.currentThread();
+        final AtomicBoolean hasReturned = new AtomicBoolean();
+        final CompletableFuture<Boolean> hasReturnedEarly = new CompletableFuture<>();
+        streams.aeron().addCloseHandler(() ->
+        {
+            caller.interrupt();
+            Await.until("the caller has seen the interrupt",
+                () -> hasReturned.get() || (!caller.isInterrupted() && Thread.State.WAITING == caller.getState()));
+            hasReturnedEarly.complete(hasReturned.get());
+        });
+
+        streams.close();
+        hasReturned.set(true);
+
+        assertTrue(Thread.interrupted());
+        assertFalse(hasReturnedEarly.join());
+    }
+
+    @Test
+    void shouldCloseFromACallbackOfAeron()
+    {
+        final AtomicBoolean isClosed = new AtomicBoolean();
+        streams.aeron().addCloseHandler(() -> isClosed.set(true));
+        streams.aeron().addSubscription(IPC, 1, (image) -> streams.close(), null);
+
+        streams.aeron().asyncAddPublication(IPC, 1);
+
+        Await.until("the client is closed", isClosed::get);
     }
 
     @Test
