@@ -22,6 +22,8 @@ class CoordinatorMessagesTest
     {
         assertEquals("coordinator c1 is out of space on its disk or in /dev/shm: free some space (insufficient usable storage)",
             NodeCoordinator.inWords("c1", new AeronException("insufficient usable storage")));
+        assertTrue(NodeCoordinator.inWords("c1", new AeronException("Cluster log must be contiguous for joining image"))
+            .startsWith("coordinator c1 fell behind during an election, and restarts automatically"));
         assertEquals("coordinator c1: it starts again",
             NodeCoordinator.inWords("c1", new IllegalStateException("it starts again")));
     }

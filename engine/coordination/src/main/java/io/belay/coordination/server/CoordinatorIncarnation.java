@@ -54,7 +54,7 @@ final class CoordinatorIncarnation implements AutoCloseable
     private volatile Counter electionState;
     private volatile Counter role;
     private volatile AgentRunner agentRunner;
-    /** Aeron does not retry if the service cannot join the log. The member would then vote, but apply nothing. */
+    /** Aeron then waits for the service forever (Aeron issue 1923). Only a restart helps, whether or not there is a leader. */
     private volatile boolean hasServiceFailedToJoin;
     private volatile boolean isClosing;
 
@@ -131,7 +131,8 @@ final class CoordinatorIncarnation implements AutoCloseable
                     service, log, this::isLeader, directory, contexts.archiveClient(aeron), SystemNanoClock.INSTANCE),
                 new StalledLeaderDetector(archive.context().archiveMarkFile()::activityTimestampVolatile, this::isLeader,
                     this::resignLeadership, SystemNanoClock.INSTANCE),
-                watchdog.attach(() -> !isElecting() && !hasServiceFailedToJoin, log::isOpen))));
+                watchdog.attach(
+                    () -> !isElecting() && !hasServiceFailedToJoin, () -> hasServiceFailedToJoin || log.isOpen()))));
         AgentRunner.startOnThread(agentRunner, threads);
     }
 

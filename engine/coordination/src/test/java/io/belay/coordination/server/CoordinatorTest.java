@@ -131,12 +131,15 @@ class CoordinatorTest
         assertEquals("c1 of c1", Files.readString(directory.resolve("c1/member")));
     }
 
-    /** The race in Aeron that causes this error is too rare to provoke, so the test reports the error itself. */
+    /**
+     * The race in Aeron that causes this error is too rare to provoke, so the test reports the error itself. Only one of three
+     * members runs, because a member in this state keeps losing its session with the leader.
+     */
     @Test
     void shouldRestartWhenItsServiceCannotJoinTheLog()
     {
         final List<ErrorHandler> incarnations = new CopyOnWriteArrayList<>();
-        try (Coordinator member = Coordinator.prepare(Group.onFreePorts(1), "c1", directory, (context) ->
+        try (Coordinator member = Coordinator.prepare(Group.onFreePorts(3), "c1", directory, (context) ->
         {
             incarnations.add(context.errorHandler());
 
