@@ -205,7 +205,7 @@ final class Connection implements AutoCloseable
      */
     void requestStatus(final List<ShardConnection> shards)
     {
-        await((nowNs) -> true, 0);
+        await((nowNs) -> shards.stream().noneMatch((shard) -> shard.replicas.hasBacklog()), ReplicaSelector.PROBE_NS);
         shards.forEach((shard) -> shard.replicas.probe(nanoTime()));
     }
 

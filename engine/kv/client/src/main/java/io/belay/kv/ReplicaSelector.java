@@ -56,6 +56,7 @@ final class ReplicaSelector implements AutoCloseable
     private StoreReplicaConnection selected;
     private StoreReplicaConnection lastSelected;
     private long nowNs;
+    private boolean hasBacklog;
     private long probedNs;
     private long timestampReceivedNs;
     private long highestTimestamp;
@@ -113,11 +114,14 @@ final class ReplicaSelector implements AutoCloseable
     {
         listener = newListener;
         nowNs = timeNs;
+        hasBacklog = false;
         int count = 0;
         for (int i = 0; i < connections.size(); i++)
         {
             polled = connections.get(i);
-            count += polled.responses.poll(onMessage, MESSAGES_MAX);
+            final int polledCount = polled.responses.poll(onMessage, MESSAGES_MAX);
+            hasBacklog |= polledCount >= MESSAGES_MAX;
+            count += polledCount;
         }
 
         select();
@@ -127,6 +131,12 @@ final class ReplicaSelector implements AutoCloseable
         }
 
         return count;
+    }
+
+    /** Returns whether the last poll may have left messages unread. */
+    boolean hasBacklog()
+    {
+        return hasBacklog;
     }
 
     /** Sends the requests for a status that are due. */

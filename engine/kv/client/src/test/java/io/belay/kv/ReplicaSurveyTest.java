@@ -42,6 +42,21 @@ class ReplicaSurveyTest
     }
 
     @Test
+    void shouldDiscardMoreOldResponsesThanOnePollReads()
+    {
+        for (int i = 0; i < 600; i++)
+        {
+            connection.first.replicas.probe(nowNs);
+            connection.first.replicas.sendHellos();
+            store.runReplicas();
+        }
+
+        store.alpha.isStopped = true;
+
+        assertNull(survey.status().get("alpha"));
+    }
+
+    @Test
     void shouldReportTheCurrentStatus()
     {
         store.beta.isOwner = true;

@@ -42,7 +42,7 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
     static final long TIMEOUT_MS = 10_000;
     static final long CLOCK = 100;
 
-    private final MemoryStreams streams = new MemoryStreams();
+    private final MemoryStreams streams = new MemoryStreams(256 * 1024, MemoryStreams.CLAIM_LENGTH_MAX_DEFAULT);
     final Replica alpha = new Replica("alpha", true);
     final Replica beta = new Replica("beta", false);
     final List<Answer> answers = new ArrayList<>();
