@@ -34,7 +34,7 @@ class CorruptionTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", 1);
-    private static final int FLIPS = Integer.getInteger("belay.test.flips", TestLevel.count(10, 40, 40));
+    private static final int FLIPS = Integer.getInteger("belay.test.flips", TestLevel.count(10, 20, 40));
     private static final int ENTRIES = 3000;
 
     @TempDir

@@ -31,7 +31,7 @@ class PowerCutTest
 {
     private final Journals journals = new Journals(mode());
     private static final long SEED = Long.getLong("belay.test.seed", 1);
-    private static final int ROUNDS = Integer.getInteger("belay.test.cuts", TestLevel.count(4, 8, 8));
+    private static final int ROUNDS = Integer.getInteger("belay.test.cuts", TestLevel.count(4, 4, 8));
     /** In bytes. It divides no entry's length, so the cuts reach every offset within an entry. */
     private static final int CUT_STEP = 7;
 

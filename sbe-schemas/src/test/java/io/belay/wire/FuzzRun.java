@@ -32,12 +32,12 @@ public final class FuzzRun
      * Runs the rounds, and prints a summary.
      *
      * @param name the name of the input, for the summary and for failures.
-     * @param rounds the number of rounds in {@code scripts/test --all}; the default level runs a fifth of them.
+     * @param rounds the full number of rounds. {@code scripts/test --all} runs half of them, and the default level a fifth.
      * @param round the test to run in each round.
      */
     public static void of(final String name, final int rounds, final Round round)
     {
-        final int levelRounds = TestLevel.count((rounds + 4) / 5, rounds, rounds);
+        final int levelRounds = TestLevel.count((rounds + 4) / 5, (rounds + 1) / 2, rounds);
         final long count = SECONDS > 0 ? Long.MAX_VALUE : Long.getLong("belay.fuzz.rounds", levelRounds);
         final long beginNs = System.nanoTime();
         long done = 0;

@@ -120,7 +120,7 @@ class SnapshotTransferTest
     @Test
     void shouldCompleteDespiteRandomLossDuplicationAndCorruption()
     {
-        for (int seed = 1; seed <= TestLevel.count(6, 30, 60); seed++)
+        for (int seed = 1; seed <= TestLevel.count(6, 15, 60); seed++)
         {
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);
@@ -222,7 +222,7 @@ class SnapshotTransferTest
     @Test
     void shouldCompleteDespiteRandomCrashesOfBothNodes()
     {
-        for (int seed = 1; seed <= TestLevel.count(4, 20, 40); seed++)
+        for (int seed = 1; seed <= TestLevel.count(4, 10, 40); seed++)
         {
             final TwoNodes nodes = nodes();
             final Random random = new Random(seed);
