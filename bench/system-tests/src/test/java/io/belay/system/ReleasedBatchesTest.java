@@ -98,10 +98,13 @@ class ReleasedBatchesTest
                 bursts(atCurrent, atReleased);
                 final CompletableFuture<CommandRun> handOver = CompletableFuture.supplyAsync(() -> belay(
                     "handover", "--aeron-dir", drivers.get(owner), "--market", BTC, "--to", ALPHA.equals(owner) ? BETA : ALPHA));
-                while (!handOver.isDone())
+                Await.until("the hand-over ends", () ->
                 {
-                    bursts(atCurrent, atReleased);
-                }
+                    atCurrent.burst(); // Each burst stays in flight until the next one.
+                    atReleased.burst();
+
+                    return handOver.isDone();
+                });
 
                 expect(0, "DONE", handOver.join());
             }

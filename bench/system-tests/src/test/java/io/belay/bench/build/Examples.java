@@ -133,6 +133,7 @@ final class Examples
             Jvm.JAVA,
             "--add-opens", "java.base/jdk.internal.misc=ALL-UNNAMED", "-cp", jar(jar).toString(),
             home.resolve("examples").resolve(program + ".java").toString(), driver.toString()));
+        command.addAll(1, Jvm.QUICK_START_FLAGS);
         command.addAll(List.of(args));
 
         return new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.support.child.Jvm;
 import io.belay.transport.UdpPorts;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterAll;
@@ -218,6 +219,11 @@ class PackageTest
         final Path notify = Files.writeString(programs.resolve("systemd-notify"), "#!/bin/sh\necho \"told $1\"\n");
         Files.setPosixFilePermissions(notify, PosixFilePermissions.fromString("rwxr-xr-x"));
         final ProcessBuilder builder = unit.process(instance).redirectErrorStream(true);
+        if (!"beta".equals(instance)) // The node that survives keeps the launcher's flags.
+        {
+            builder.environment().merge("JAVA_OPTS", String.join(" ", Jvm.QUICK_START_FLAGS), (old, more) -> old + " " + more);
+        }
+
         builder.environment().put("NOTIFY_SOCKET", "/run/systemd/notify");
         builder.environment().merge("PATH", programs.toString(), (old, first) -> first + ":" + old);
 

@@ -20,11 +20,13 @@ public final class Jvm
 
     /**
      * Flags for a JVM under test that lives for seconds, and would spend much of its CPU time on starting. With less inlining, C1
-     * compiles much faster. A class data archive that is not relocated is neither copied nor patched. The product does not use
-     * these flags, because they give up speed and some address randomisation.
+     * compiles much faster, and a method repays its compilation only after about 1,000 calls. A class data archive that is not
+     * relocated is neither copied nor patched. The product does not use these flags, because they give up speed and some address
+     * randomisation.
      */
     public static final List<String> QUICK_START_FLAGS = List.of(
         "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=10", "-XX:+UseSerialGC", "-XX:-UsePerfData",
+        "-XX:Tier3InvocationThreshold=1000", "-XX:Tier3MinInvocationThreshold=500", "-XX:Tier3CompileThreshold=10000",
         "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
 
     /** The product's manifest declares the same modules, but applies only with {@code -jar}. */

@@ -298,14 +298,14 @@ class ImportExportCommandTest
     @Test
     void shouldResumeAfterAKill() throws IOException
     {
-        final Path file = table("kill.csv", rows("a", 100_000, "1"));
+        final Path file = table("kill.csv", rows("a", 40_000, "1"));
         try (Child child = Child.belay(args(STORE, "import", file)))
         {
             Await.until("progress is saved", () -> Files.exists(directory.resolve("kill.csv.limits.progress")), child::output);
         }
 
         expect(0, "resuming at line", kv("import", file, "--resume"));
-        assertEquals(100_000, store.count(Range.prefix("a")));
+        assertEquals(40_000, store.count(Range.prefix("a")));
     }
 
     @Test

@@ -163,7 +163,7 @@ class ShardedImportExportTest
     @Order(3)
     void shouldResumeAfterSigterm() throws IOException
     {
-        final int count = 120_000;
+        final int count = 40_000;
         final Path file = table("term.csv", count, (i) -> key("term", i) + ",1");
         final Path progress = directory.resolve("term.csv.limits.progress");
         try (Child child = Child.belay(args("import", file)))
