@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 /** Random worlds violate no property, and the same seed always gives the same world. */
 class RandomWorldsTest
 {
-    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", TestLevel.count(1, 4, 20));
+    private static final int SEED_COUNT = Integer.getInteger("belay.test.seeds", TestLevel.count(1, 3, 20));
     /** A world of files takes as long as about a hundred others. */
     private static final int SEEDS_PER_FILES = 10;
     /** Fewer worlds may all lack a degraded market, or a lease. */

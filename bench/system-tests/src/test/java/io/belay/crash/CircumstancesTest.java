@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Applies each {@link Circumstance} to a running installation. Appends must continue, or a process must log why they do not.
- * Afterwards everything must recover without an operator. {@code -Dbelay.test.circumstances=PAUSED,FULL_DISK} selects some.
+ * Afterwards everything must recover without an operator. Only a soak run applies all of them by default.
+ * {@code -Dbelay.test.circumstances=all} or {@code -Dbelay.test.circumstances=PAUSED,FULL_DISK} selects others.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -46,7 +47,8 @@ class CircumstancesTest
 
     static Stream<Arguments> cases()
     {
-        final String names = System.getProperty("belay.test.circumstances", "all");
+        final String names = System.getProperty(
+            "belay.test.circumstances", Boolean.getBoolean("belay.test.soak") ? "all" : "STALLED_DISK,PAUSED");
         final Stream<Circumstance> circumstances =
             "all".equals(names) ? Stream.of(Circumstance.values()) : Stream.of(names.split(",", -1)).map(Circumstance::valueOf);
 

@@ -1,5 +1,6 @@
 package io.belay.bench.command;
 
+import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.Measurement;
@@ -150,6 +151,7 @@ class BenchCommandTest
     }
 
     @Test
+    @WholeBenchmark
     void shouldMeasureAnOpenLoopWithTheTimesOfAFileOfOrdersAndARemoteStandby() throws Exception
     {
         final Path orders = directory.resolve("orders.csv");

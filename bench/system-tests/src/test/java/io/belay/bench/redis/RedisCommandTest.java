@@ -73,6 +73,7 @@ final class RedisCommandTest
 
     @Test
     @Tag("slow")
+    @WholeBenchmark
     void shouldMeasureOnlyTheGatewayAndMeetNoGoalWithoutValkey() throws IOException
     {
         final BenchFile found = measure("get", 1);
