@@ -84,6 +84,8 @@
     <belay.test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</belay.test.compiler>
     <!-- The JVM flag for huge pages. scripts/test sets it where the kernel offers them. -->
     <belay.test.pages/>
+    <!-- The JVM flags for the scheduling priority of a module's tests. -->
+    <belay.test.priority/>
     <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
          process. -->
     <belay.test.processes>1</belay.test.processes>
@@ -529,7 +531,7 @@
           <runOrder>alphabetical</runOrder>
           <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
                setting. -->
-          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.pages} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
+          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.pages} ${belay.test.priority} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
           <properties>
             <!-- On a separate thread, even a test that ignores interrupts times out. Only classes that ask for it run in
                  parallel. -->
@@ -737,6 +739,7 @@
         <module>bench/jmh</module>
         <module>bench/simulator</module>
         <module>bench/system-tests</module>
+        <module>bench/architecture</module>
       </modules>
     </profile>
     <profile>

@@ -12,6 +12,12 @@
   <name>Belay :: bench :: simulator</name>
   <description>Deterministic simulation of whole clusters with fault injection. Not part of the product.</description>
 
+  <properties>
+    <!-- The simulator has its own clock, so its tests can use the CPU time that other tests leave. They run at nice level 10. -->
+    <belay.test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=10 -XX:CompilerThreadPriority=10 -XX:VMThreadPriority=10 -XX:-PrintWarnings</belay.test.priority>
+    <belay.test.timeout>20m</belay.test.timeout>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.belay</groupId>

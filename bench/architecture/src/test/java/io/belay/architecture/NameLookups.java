@@ -1,4 +1,4 @@
-package io.belay.bench.build;
+package io.belay.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 

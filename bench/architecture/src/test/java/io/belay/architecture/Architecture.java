@@ -1,4 +1,4 @@
-package io.belay.bench.build;
+package io.belay.architecture;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;

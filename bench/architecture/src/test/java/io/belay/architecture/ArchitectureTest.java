@@ -1,4 +1,4 @@
-package io.belay.bench.build;
+package io.belay.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -17,12 +18,14 @@ import java.util.TreeSet;
 @Tag("slow")
 class ArchitectureTest
 {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
     private static JavaClasses classes;
 
     @BeforeAll
     static void importClasses() throws IOException
     {
-        classes = MainClasses.under(Repository.root());
+        classes = MainClasses.under(ROOT);
     }
 
     @AfterAll
@@ -40,7 +43,7 @@ class ArchitectureTest
     @Test
     void shouldKeepEachComponentInItsDirectory()
     {
-        Architecture.directoryRule(Repository.root()).check(classes);
+        Architecture.directoryRule(ROOT).check(classes);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.belay.bench.build;
+package io.belay.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator that rejoins after the others have purged the log entries that it needs. */
+/**
+ * A coordinator that rejoins after the others have purged the log entries that it needs. This test waits for a minute, during
+ * which no module that depends on the coordinators could be built, so it is not in their module.
+ */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class PurgedLogRejoinTest
