@@ -114,15 +114,14 @@ final class ReplicaSelector implements AutoCloseable
     {
         listener = newListener;
         nowNs = timeNs;
-        hasBacklog = false;
         int count = 0;
         for (int i = 0; i < connections.size(); i++)
         {
             polled = connections.get(i);
-            final int polledCount = polled.responses.poll(onMessage, MESSAGES_MAX);
-            hasBacklog |= polledCount >= MESSAGES_MAX;
-            count += polledCount;
+            count += polled.responses.poll(onMessage, MESSAGES_MAX);
         }
+
+        hasBacklog = count > 0; // A poll also ends early at the end of a term.
 
         select();
         if (null != selected && null == pinned && !selected.status().isOwner() && nowNs - probedNs >= FRESH_NS)
