@@ -218,7 +218,7 @@ public final class NodeCoordinator implements AutoCloseable
             "some space" :
             text.matches("(?is).*(unknown ?host|unresolved).*") ? "cannot resolve a host name: check the name service" :
             text.matches("(?is).*(timeout|heartbeat).*") ? "timed out: check whether its machine or disk is overloaded" :
-            text.contains("log must be contiguous") ? "fell behind during an election, and restarts automatically: no action " +
+            Coordinator.isFailureToJoinLog(error) ? "fell behind during an election, and restarts automatically: no action " +
             "is needed unless 'belay cluster status' keeps showing it as away or behind" :
             "reported an error: restart it if 'belay cluster status' shows it as away or behind";
 

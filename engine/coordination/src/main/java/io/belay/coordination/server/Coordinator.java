@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
+import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.SteadyEpochClock;
@@ -212,6 +213,12 @@ public final class Coordinator implements AutoCloseable
     {
         return Path.of(CommonContext.AERON_DIR_PROP_DEFAULT + "-group-" + name + "-" +
             Integer.toHexString(directory.toAbsolutePath().normalize().toString().hashCode()));
+    }
+
+    /** Returns whether an error means that a coordinator's service cannot join the Raft log. The coordinator then restarts. */
+    public static boolean isFailureToJoinLog(final Throwable error)
+    {
+        return error instanceof AeronException && String.valueOf(error.getMessage()).contains("log must be contiguous");
     }
 
     @Override

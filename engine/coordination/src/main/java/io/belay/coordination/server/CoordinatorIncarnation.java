@@ -17,7 +17,6 @@ import io.aeron.Counter;
 import io.aeron.archive.Archive;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
-import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
@@ -211,7 +210,7 @@ final class CoordinatorIncarnation implements AutoCloseable
     /** Forwards an error, except during shutdown, when the components report each other's disappearance. */
     private void onError(final Throwable error)
     {
-        if (error instanceof ClusterException && String.valueOf(error.getMessage()).contains("log must be contiguous"))
+        if (Coordinator.isFailureToJoinLog(error))
         {
             hasServiceFailedToJoin = true;
         }
