@@ -444,7 +444,7 @@ public final class AeronStreams implements Streams, AutoCloseable
     public void close()
     {
         lossDetector.expectClose();
-        if (!isOwner)
+        if (!isOwner || aeron.isClosed())
         {
             return;
         }
@@ -456,6 +456,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         }
 
         // Another thread closes the client, because an interrupt would make Aeron print an error and not wait for its conductor.
+        // No exception is lost on that thread: Aeron passes them to the client's error handler.
         final Thread closer = Daemons.create("aeron-client-close", aeron::close);
         closer.start();
         if (Thread.currentThread() != conductorThread.get())

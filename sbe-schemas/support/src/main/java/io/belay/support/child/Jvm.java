@@ -20,9 +20,9 @@ public final class Jvm
 
     /**
      * Flags for a JVM under test that lives for seconds, and would spend much of its CPU time on starting. With less inlining, C1
-     * compiles much faster, and a method repays its compilation only after about 1,000 calls. A class data archive that is not
-     * relocated is neither copied nor patched. The product does not use these flags, because they give up speed and some address
-     * randomisation.
+     * compiles much faster, and with higher thresholds it skips methods that run only during the start. A class data archive that
+     * is not relocated is neither copied nor patched. The product does not use these flags, because they give up speed and some
+     * address randomisation.
      */
     public static final List<String> QUICK_START_FLAGS = List.of(
         "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=10", "-XX:+UseSerialGC", "-XX:-UsePerfData",
