@@ -637,6 +637,23 @@
                 <arg>-Xep:DefaultLocale:ERROR</arg>
                 <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
                 <arg>-Xep:DefaultCharset:ERROR</arg>
+                <!-- These checks take a tenth of the linting time, and apply only to libraries that Belay does not use: Android,
+                     AutoValue, Flogger, Guava, javac, Joda-Time, JUnit 3, Mockito, Protocol Buffers, RxJava and Truth. -->
+                <arg>-Xep:ASTHelpersSuggestions:OFF</arg> <arg>-Xep:AutoValueSubclassLeaked:OFF</arg>
+                <arg>-Xep:ChainedAssertionLosesContext:OFF</arg> <arg>-Xep:DirectInvocationOnMock:OFF</arg>
+                <arg>-Xep:DoNotMock:OFF</arg> <arg>-Xep:DoNotMockAutoValue:OFF</arg>
+                <arg>-Xep:ExpensiveLenientFormatString:OFF</arg> <arg>-Xep:FloatingPointAssertionWithinEpsilon:OFF</arg>
+                <arg>-Xep:FloggerArgumentToString:OFF</arg> <arg>-Xep:FutureTransformAsync:OFF</arg>
+                <arg>-Xep:JUnit3TestNotRun:OFF</arg> <arg>-Xep:JodaDateTimeConstants:OFF</arg>
+                <arg>-Xep:JodaPlusMinusLong:OFF</arg> <arg>-Xep:JodaToSelf:OFF</arg> <arg>-Xep:JodaWithDurationAddedLong:OFF</arg>
+                <arg>-Xep:LenientFormatStringValidation:OFF</arg> <arg>-Xep:LiteProtoToString:OFF</arg>
+                <arg>-Xep:MemoizeConstantVisitorStateLookups:OFF</arg> <arg>-Xep:MisformattedTestData:OFF</arg>
+                <arg>-Xep:MissingTestCall:OFF</arg> <arg>-Xep:MockNotUsedInProduction:OFF</arg> <arg>-Xep:MockitoUsage:OFF</arg>
+                <arg>-Xep:PrivateSecurityContractProtoAccess:OFF</arg> <arg>-Xep:ProtoBuilderReturnValueIgnored:OFF</arg>
+                <arg>-Xep:ProtoTruthMixedDescriptors:OFF</arg> <arg>-Xep:RectIntersectReturnValueIgnored:OFF</arg>
+                <arg>-Xep:RedundantSetterCall:OFF</arg> <arg>-Xep:RxReturnValueIgnored:OFF</arg>
+                <arg>-Xep:ShouldHaveEvenArgs:OFF</arg> <arg>-Xep:TreeToString:OFF</arg> <arg>-Xep:TruthAssertExpected:OFF</arg>
+                <arg>-Xep:TruthIncompatibleType:OFF</arg> <arg>-Xep:TypeEquals:OFF</arg>
                 <arg>${errorprone.options}</arg>
               </compilerArgs>
             </configuration>
