@@ -26,9 +26,9 @@ final class FailoverCandidate
     private final PeerNodes nodes;
     private final OwnerLivenessTracker liveness;
     private final DegradedPermitCheck permit;
-    private final int timeoutTicks;
+    private final long timeoutTicks;
     private long lastHeartbeatCount;
-    private int lastAttemptTicks;
+    private long lastAttemptTicks;
 
     FailoverCandidate(final MarketOwnership market, final OwnerNode node, final PeerNodes nodes, final DegradedPermitCheck permit)
     {
@@ -38,7 +38,7 @@ final class FailoverCandidate
         this.permit = permit;
         liveness = nodes.liveness;
         final long tickNs = Math.max(1, node.config().heartbeatIntervalNs() / LocalDiskMonitor.CHECKS_PER_HEARTBEAT);
-        timeoutTicks = (int)((market.definition.failoverAfterNs() + tickNs - 1) / tickNs);
+        timeoutTicks = (market.definition.failoverAfterNs() + tickNs - 1) / tickNs;
     }
 
     /** Returns whether this node should take over. Called at every liveness check while another node owns the market. */
@@ -66,14 +66,14 @@ final class FailoverCandidate
             return false;
         }
 
-        final int unresponsiveTicks = liveness.ticksSinceHeard(ownerNodeId);
+        final long unresponsiveTicks = liveness.ticksSinceHeard(ownerNodeId);
         if (liveness.wasHeard(ownerNodeId) && unresponsiveTicks <= LocalDiskMonitor.CHECKS_PER_HEARTBEAT && 2 == chain.w(newest))
         {
             permit.release(chain.standbyJournalId(newest), chain);
         }
 
         lastAttemptTicks = unresponsiveTicks < lastAttemptTicks ? 0 : lastAttemptTicks;
-        final int limit = Math.max(liveness.wasHeard(ownerNodeId) ? timeoutTicks : STARTUP_TIMEOUT_FACTOR * timeoutTicks,
+        final long limit = Math.max(liveness.wasHeard(ownerNodeId) ? timeoutTicks : STARTUP_TIMEOUT_FACTOR * timeoutTicks,
             2 * lastAttemptTicks);
         if (2 * unresponsiveTicks < limit)
         {

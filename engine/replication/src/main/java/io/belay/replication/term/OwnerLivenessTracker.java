@@ -1,6 +1,6 @@
 package io.belay.replication.term;
 
-import org.agrona.collections.Int2IntHashMap;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * Tracks how long each owner has been unresponsive. Time is counted in local liveness checks (ticks) rather than by a clock, so
@@ -8,11 +8,17 @@ import org.agrona.collections.Int2IntHashMap;
  */
 final class OwnerLivenessTracker
 {
-    private static final int NEVER = Integer.MIN_VALUE;
+    private static final long NEVER = -1;
 
-    private final Int2IntHashMap lastHeardTicks = new Int2IntHashMap(NEVER);
-    private final Int2IntHashMap lastProbeTicks = new Int2IntHashMap(NEVER);
-    private int tick;
+    private final Long2LongHashMap lastHeardTicks = new Long2LongHashMap(NEVER);
+    private final Long2LongHashMap lastProbeTicks = new Long2LongHashMap(NEVER);
+    private long tick;
+
+    /** Creates a tracker for a node that has run for the given number of ticks. */
+    OwnerLivenessTracker(final long elapsedTicks)
+    {
+        tick = elapsedTicks;
+    }
 
     void tick()
     {
@@ -32,7 +38,7 @@ final class OwnerLivenessTracker
     }
 
     /** Returns the ticks since a node was last heard from, or since this node started if it never was. */
-    int ticksSinceHeard(final int nodeId)
+    long ticksSinceHeard(final int nodeId)
     {
         return tick - (wasHeard(nodeId) ? lastHeardTicks.get(nodeId) : 0);
     }

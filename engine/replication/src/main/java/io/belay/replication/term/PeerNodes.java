@@ -13,7 +13,7 @@ public final class PeerNodes
     private final int selfNodeId;
     private final Int2ObjectHashMap<String> names = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
-    final OwnerLivenessTracker liveness = new OwnerLivenessTracker();
+    final OwnerLivenessTracker liveness = new OwnerLivenessTracker(0);
     /** The time of the last notice from each node that is shutting down or has a full disk. */
     final Long2LongHashMap shutdownNoticeNs = new Long2LongHashMap(0);
 
