@@ -203,7 +203,9 @@ public final class JournalFiles
             {
                 if (CycleDefect.NONE == file.defect())
                 {
-                    found.add(new Cycle(path, file.cycle(), file.firstSequence(), SummaryFile.read(path)));
+                    final CycleSummary previous = found.isEmpty() ? null : found.get(found.size() - 1).summary();
+                    found.add(new Cycle(
+                        path, file.cycle(), file.firstSequence(), CycleCatalog.share(SummaryFile.read(path), previous)));
                 }
             }
             catch (final NoSuchFileException ignore)

@@ -155,6 +155,46 @@ class SealingTest
         }
     }
 
+    /** One message of a summary holds 65,534 epochs, and 0.3.0 stopped sealing beyond that. */
+    @Test
+    void shouldSealAndDeleteFilesWithMoreEpochsThanOneMessageHolds()
+    {
+        final int marketCount = 1_000;
+        final int epochCount = 66;
+        try (ChronicleJournal journal = open(0))
+        {
+            for (int epoch = 1; epoch <= epochCount; epoch++)
+            {
+                for (int market = 0; market < marketCount; market++)
+                {
+                    journal.append(frames.buffer(), 0, frames.epochStart(OTHER + market, (long)epoch << 16, epoch, 1));
+                }
+            }
+
+            fill(journal, frames, 3);
+        }
+
+        final long lastEpochStart = (long)marketCount * epochCount;
+        try (ChronicleJournal journal = open(1))
+        {
+            fill(journal, frames, 1);
+            runHousekeeping(journal);
+
+            assertEquals(1, journal.cycles().stream().filter(cycle -> null == cycle.summary()).count());
+            assertTrue(journal.firstSequence() > lastEpochStart, "retention has deleted all epoch starts");
+        }
+
+        try (ChronicleJournal journal = open(0))
+        {
+            for (int market = 0; market < marketCount; market++)
+            {
+                final EpochChain chain = journal.markets().get(OTHER + market).chain();
+                assertEquals(epochCount, chain.size());
+                assertEquals((long)epochCount << 16, chain.epoch(epochCount - 1));
+            }
+        }
+    }
+
     @Test
     void shouldRecoverSameMarketStateFromSummariesAsFromEntries()
     {

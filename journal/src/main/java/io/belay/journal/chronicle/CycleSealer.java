@@ -229,11 +229,6 @@ public final class CycleSealer implements AutoCloseable
     private boolean write() throws IOException
     {
         final CycleSummary summary = pendingSummary;
-        if (!SummaryFile.canHold(summary))
-        {
-            return false;
-        }
-
         try
         {
             if (isClientsDue && !isClientsWritten)

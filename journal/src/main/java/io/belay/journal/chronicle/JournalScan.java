@@ -13,6 +13,7 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.Markets;
 import io.belay.journal.NewerFormatException;
 import io.belay.journal.cycle.CorruptionAdvice;
+import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleMap;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
@@ -122,7 +123,8 @@ public final class JournalScan
                 return false;
             }
 
-            final CycleSummary summary = sealed.trustedSummary(index, file);
+            final CycleSummary summary = CycleCatalog.share(
+                sealed.trustedSummary(index, file), cycles.isEmpty() ? null : cycles.get(cycles.size() - 1).summary());
             if (null != summary)
             {
                 base = cycles.size();

@@ -56,20 +56,25 @@ public final class CycleCatalog
         publish(next);
     }
 
+    private static void shareWithPrevious(final Cycle[] cycles, final int index)
+    {
+        if (index > 0 && null != cycles[index].summary())
+        {
+            cycles[index] = cycles[index].sealed(share(cycles[index].summary(), cycles[index - 1].summary()));
+        }
+    }
+
     /**
      * Saves memory by sharing objects with the previous summary. Every summary lists all markets and epochs, and most of them are
      * unchanged from the previous file.
+     *
+     * @return a summary equal to {@code own}. Either argument may be null.
      */
-    private static void shareWithPrevious(final Cycle[] cycles, final int index)
+    public static CycleSummary share(final CycleSummary own, final CycleSummary previous)
     {
-        final CycleSummary own = cycles[index].summary();
-        final CycleSummary previous = 0 == index ? null : cycles[index - 1].summary();
-        if (null != own && null != previous)
-        {
-            cycles[index] = cycles[index].sealed(new CycleSummary(
-                own.journalId(), own.cycle(), own.firstSequence(), own.lastSequence(), own.bytesLength(), own.sealedMs(),
-                own.sha256(), shared(own.markets(), previous.markets()), shared(own.epochs(), previous.epochs())));
-        }
+        return null == own || null == previous ? own : new CycleSummary(
+            own.journalId(), own.cycle(), own.firstSequence(), own.lastSequence(), own.bytesLength(), own.sealedMs(),
+            own.sha256(), shared(own.markets(), previous.markets()), shared(own.epochs(), previous.epochs()));
     }
 
     /** Returns a list equal to {@code own} that uses the objects of {@code previous} wherever they are equal. */
