@@ -123,6 +123,20 @@ public final class CatchUp
         return null == item || !item.located ? 0 : item.nextPosition - 1;
     }
 
+    /** Returns whether a market that accepts no appends is waiting for the next pass. */
+    boolean isStoppedMarketWaiting()
+    {
+        for (int i = 0; i < waiting.size(); i++)
+        {
+            if (OwnerState.LIVE != waiting.get(i).market.state())
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     void remove(final StandbyFeed feed)
     {
         items.remove(feed.market().log().marketId());

@@ -74,7 +74,7 @@ public final class StandbyFeed
      * Returns the position up to which all entries have been sent in this session, or 0 if there is none. Heartbeats carry this
      * position, so that the replica can detect lost messages, including a lost Match.
      */
-    long sentPosition()
+    public long sentPosition()
     {
         if (!slot.isMatched())
         {
@@ -107,6 +107,12 @@ public final class StandbyFeed
             case CATCHING_UP -> slot.isMatched() ? link.catchUp.remaining(this) : Long.MAX_VALUE;
             case CAUGHT_UP -> 0;
         };
+    }
+
+    /** Returns whether a market that accepts no appends is waiting for the catch-up of this one to end. */
+    public boolean isDelayingStoppedMarket()
+    {
+        return CatchUpState.CATCHING_UP == catchUpState && link.catchUp.isStoppedMarketWaiting();
     }
 
     /** Returns whether the replica has fsynced all entries up to a position. */

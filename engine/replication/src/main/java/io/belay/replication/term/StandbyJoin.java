@@ -11,6 +11,7 @@ import io.belay.sbe.wal.Claim;
  * <p>
  * Appends continue during the catch-up. They are paused for the last entries, once the lag is small enough to be sent quickly.
  * They are also paused briefly if the lag has not decreased for half a second, so that the standby catches up under any load.
+ * A market that degrades automatically does not pause while its standby {@linkplain SlowStandbyDetector is slow}.
  */
 final class StandbyJoin
 {
@@ -27,6 +28,8 @@ final class StandbyJoin
     private final Quorum quorum;
     private final Admission admission;
     private final PeerNodes nodes;
+    private final SlowStandbyDetector slowStandby = new SlowStandbyDetector();
+    private boolean isSlowStandbyReported;
     private boolean isFinishing;
     private long nextAttemptNs;
     private long nextCheckNs;
@@ -93,22 +96,29 @@ final class StandbyJoin
 
         final StandbyFeed feed = quorum.standby();
         feed.drive(nowNs);
-        if (!isFinishing)
-        {
-            checkLag(feed.lagEntries(), nowNs);
-        }
-        else if (!admission.isPaused(nowNs))
+        if (isFinishing ? !admission.isPaused(nowNs) : hasMissedEntries(feed))
         {
             abandonAttempt(nowNs);
         }
-        else if (areBothCaughtUp(feed))
+        else if (isFinishing && areBothCaughtUp(feed))
         {
             reset(nowNs);
+            isSlowStandbyReported = false;
 
             return OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
         }
+        else if (nowNs - nextCheckNs >= 0 && Long.MAX_VALUE != feed.lagEntries())
+        {
+            check(feed, nowNs);
+        }
 
         return null;
+    }
+
+    /** A standby that was up to date has no catch-up, so it does not receive the entries that have been appended since. */
+    private boolean hasMissedEntries(final StandbyFeed feed)
+    {
+        return feed.isReady() && feed.sentPosition() < market.log().lastPosition();
     }
 
     private boolean areBothCaughtUp(final StandbyFeed feed)
@@ -118,17 +128,49 @@ final class StandbyJoin
         return quorum.local().ackedPosition >= last && feed.hasAcked(last);
     }
 
-    private void checkLag(final long lag, final long nowNs)
+    private void check(final StandbyFeed feed, final long nowNs)
     {
-        if (Long.MAX_VALUE == lag || nowNs - nextCheckNs < 0)
+        if (market.definition.degrades() && slowStandby.check(feed.slot().ackedPosition, feed.sentPosition()))
         {
-            return;
+            onSlowStandby(feed, nowNs);
+        }
+        else if (!isFinishing)
+        {
+            checkLag(feed, nowNs);
         }
 
+        nextCheckNs = nowNs + CHECK_INTERVAL_NS;
+    }
+
+    /** The catch-up may now last indefinitely, so it gives way to markets that accept no appends until theirs has run. */
+    private void onSlowStandby(final StandbyFeed feed, final long nowNs)
+    {
+        if (!isSlowStandbyReported)
+        {
+            isSlowStandbyReported = true;
+            market.reportCondition("the standby is slow to acknowledge entries, so the market stays at W=1; if that lasts, " +
+                "check the standby's disk and network", true);
+        }
+
+        if (isFinishing)
+        {
+            admission.resume();
+        }
+
+        reset(nowNs);
+        if (feed.isDelayingStoppedMarket())
+        {
+            feed.endSession(nowNs + RETRY_NS);
+        }
+    }
+
+    private void checkLag(final StandbyFeed feed, final long nowNs)
+    {
+        final long lag = feed.lagEntries();
         final long position = market.log().lastPosition() - lag;
         final long sent = 0 == previousStandbyPosition ? 0 : position - previousStandbyPosition;
         final boolean isNear = lag <= Math.max(LAG_ENTRIES, sent);
-        isFinishing = isNear && (quorum.standby().hasAcked(previousLastPosition) || ++slowChecks > SLOW_CHECKS_MAX);
+        isFinishing = isNear && (feed.hasAcked(previousLastPosition) || ++slowChecks > SLOW_CHECKS_MAX);
         if (isFinishing)
         {
             admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
@@ -147,7 +189,6 @@ final class StandbyJoin
         previousLag = lag;
         previousStandbyPosition = position;
         previousLastPosition = market.log().lastPosition();
-        nextCheckNs = nowNs + CHECK_INTERVAL_NS;
     }
 
     private void abandonAttempt(final long nowNs)
@@ -157,7 +198,7 @@ final class StandbyJoin
         final StandbyFeed feed = quorum.standby();
         if (null != feed && feed.isReady())
         {
-            feed.endSession(nextAttemptNs); // The standby was up to date, so its catch-up has ended and would miss new entries.
+            feed.endSession(nextAttemptNs); // The next session starts a catch-up.
         }
     }
 }

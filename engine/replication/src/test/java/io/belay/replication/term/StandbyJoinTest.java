@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.TestNode;
@@ -12,14 +13,19 @@ import io.belay.replication.log.OwnerState;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A degraded market returns to W=2 while appends continue. */
 class StandbyJoinTest
 {
     private static final String BTC = "BTC-USD";
+    /** This market does not degrade. */
+    private static final String ETH = "ETH-USD";
     private static final long DEGRADE_NS = 500_000_000L;
+    private static final int APPEND_INTERVAL_MS = 21;
 
-    private final TestNodes nodes = new TestNodes(2);
+    private final TestNodes nodes = new TestNodes(2, ETH);
     private TestNode alpha;
     private TestNode beta;
 
@@ -40,33 +46,110 @@ class StandbyJoinTest
         return 2 == alpha.view(BTC).w() && OwnerState.LIVE == alpha.view(BTC).state();
     }
 
-    @Test
-    void shouldNotPauseAppendsForBrieflyStalledStandbyThatIsFarBehind()
+    private void beginCatchUp(final int missedCount)
     {
-        for (int i = 0; i < 12_000; i++)
+        for (int i = 0; i < missedCount; i++)
         {
             alpha.append(BTC, "missed");
         }
 
         beta.start();
         nodes.runUntil(() -> !beta.frames(BTC).isEmpty());
+    }
+
+    /** Lets the interval between two checks of the lag pass, and appends a frame. */
+    private void assertAppendIsNotPaused(final int number)
+    {
+        final int answered = alpha.client.outcomes.size();
+        nodes.nowNs += TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS);
+        nodes.step();
+        alpha.client.append(BTC, "a");
+        for (int step = 0; step < 5; step++)
+        {
+            nodes.step();
+        }
+
+        assertEquals(answered + 1, alpha.client.outcomes.size(), "append " + number);
+    }
+
+    @Test
+    void shouldNotPauseAppendsForBrieflyStalledStandbyThatIsFarBehind()
+    {
+        beginCatchUp(12_000);
         beta.isDiskBusy = true;
         for (int i = 0; i < 20; i++)
         {
-            final int answered = alpha.client.outcomes.size();
-            nodes.nowNs += 21_000_000L;
-            nodes.step();
-            alpha.client.append(BTC, "a");
-            for (int step = 0; step < 5; step++)
-            {
-                nodes.step();
-            }
-
-            assertEquals(answered + 1, alpha.client.outcomes.size(), "append " + i);
+            assertAppendIsNotPaused(i);
         }
 
         beta.isDiskBusy = false;
         nodes.runUntil(this::isPair);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "3000, 400", "3000, 600", "3000, 1500", "12000, 600", "12000, 1500" })
+    void shouldNotPauseAppendsForSlowStandbyAndAddItOnceItRecovers(final int missedCount, final int writeMs)
+    {
+        beginCatchUp(missedCount);
+
+        appendBesideSlowStandby(1_000, writeMs);
+
+        assertEquals(1, alpha.view(BTC).w());
+        assertEquals(1, alpha.errors.stream().filter((line) -> line.contains("slow to acknowledge")).count(), nodes::toString);
+        nodes.runUntil(this::isPair);
+        assertEquals(alpha.frames(BTC), beta.frames(BTC));
+    }
+
+    private void appendBesideSlowStandby(final int count, final int writeMs)
+    {
+        for (int i = 1; i <= count; i++)
+        {
+            beta.isDiskBusy = 0 != i % (writeMs / APPEND_INTERVAL_MS);
+            assertAppendIsNotPaused(i);
+        }
+
+        beta.isDiskBusy = false;
+    }
+
+    @Test
+    void shouldResumeAppendsWhenStandbyStallsDuringTheLastEntries()
+    {
+        beginCatchUp(100);
+        beta.isDiskBusy = true;
+        final int answered = alpha.client.outcomes.size();
+
+        for (int i = 0; i < 25; i++)
+        {
+            alpha.client.append(BTC, "a");
+            nodes.pass(TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS));
+        }
+
+        assertEquals(answered + 25, alpha.client.outcomes.size());
+    }
+
+    @Test
+    void shouldCatchUpAnotherMarketWhileStandbyIsSlow()
+    {
+        beginCatchUp(3_000);
+        nodes.runUntil(() -> OwnerState.LIVE == alpha.view(ETH).state());
+        appendBesideSlowStandby(190, 400);
+        nodes.cut(TestNodes.ALPHA, TestNodes.BETA, true);
+        alpha.client.append(ETH, "lost on the way");
+        nodes.step();
+        nodes.step();
+        nodes.cut(TestNodes.ALPHA, TestNodes.BETA, false);
+        final long lostPosition = alpha.history(ETH).lastPosition();
+        assertTrue(beta.history(ETH).lastPosition() < lostPosition);
+
+        for (int i = 1; i <= 500; i++)
+        {
+            beta.isDiskBusy = 0 != i % 19;
+            alpha.client.append(BTC, "a");
+            nodes.pass(TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS));
+        }
+
+        assertEquals(1, alpha.view(BTC).w());
+        assertTrue(beta.history(ETH).lastPosition() >= lostPosition, nodes::toString);
     }
 
     /** Each duty cycle takes longer than it should, and brings more appends. */
