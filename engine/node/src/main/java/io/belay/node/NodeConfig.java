@@ -89,7 +89,7 @@ import org.agrona.SystemUtil;
  * @param readersKeepBytes    the maximum size of the sealed journal files that are retained beyond those limits for readers that
  *                            still need them ({@code belay.readers.keep.bytes}; default 0).
  * @param walTermBytes        the Aeron term length of the WAL and append streams ({@code belay.wal.term.length}; default 2 MiB).
- * @param walMtuBytes         the Aeron MTU of the WAL streams ({@code belay.wal.mtu}; default 8192).
+ * @param walMtuBytes         the Aeron MTU of the WAL streams ({@code belay.wal.mtu}; default 1408).
  * @param loopbackMtuBytes    the upper limit of that MTU if all nodes have loopback addresses ({@code belay.wal.mtu.loopback};
  *                            default 65440, or {@code belay.wal.mtu} if that is set).
  * @param operators           the Unix group that may issue operator commands ({@code belay.operators.group}; unrestricted by
@@ -349,7 +349,7 @@ public record NodeConfig(
 
     public static int walMtuBytes(final Settings settings)
     {
-        return settings.count("belay.wal.mtu", "8192", 1408, 65504);
+        return settings.count("belay.wal.mtu", "1408", 1408, 65504);
     }
 
     /** Rejects an age below one millisecond, which would be rounded to 0 and so disable the limit. */

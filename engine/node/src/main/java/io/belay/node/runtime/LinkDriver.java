@@ -127,7 +127,7 @@ public final class LinkDriver implements AutoCloseable
 
     int mtuBytes(final NodeConfig config)
     {
-        return isPrivate() ? LinkMtu.of(config, privateDriver.config()) : config.walMtuBytes();
+        return isPrivate() ? LinkMtu.of(config, privateDriver.config()) : LinkMtu.of(config);
     }
 
     AeronStreams streams()

@@ -15,14 +15,16 @@ import io.belay.node.config.Endpoint;
 import org.agrona.SystemUtil;
 
 /**
- * Chooses the MTU for datagrams between nodes. The path MTU is known only on loopback, so only there is the default raised, which
- * lets a batch fit into one datagram.
+ * Chooses the MTU for datagrams between nodes. The default fits into an Ethernet frame. The path MTU is known only on loopback,
+ * so only there is the default raised, which lets a batch fit into one datagram.
  */
 final class LinkMtu
 {
     /** The overhead of IPv6, UDP and encryption. */
     private static final int HEADER_BYTES = 40 + 8 + Datagram.OVERHEAD;
     private static final int DATAGRAMS_PER_BUFFER = 8;
+    /** The MTU on loopback if the driver's buffers are unknown or small. */
+    private static final int LOOPBACK_BASE_BYTES = 8192;
     private static final List<String> BUFFER_KEYS = List.of(
         Configuration.SOCKET_SNDBUF_LENGTH_PROP_NAME,
         Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME,
@@ -32,17 +34,24 @@ final class LinkMtu
     {
     }
 
+    /** Returns the MTU in bytes for the machine's shared driver. */
+    static int of(final NodeConfig config)
+    {
+        final int raisedBytes = Math.min(config.loopbackMtuBytes(), LOOPBACK_BASE_BYTES) & -FrameDescriptor.FRAME_ALIGNMENT;
+
+        return isLoopback(config) ? Math.max(config.walMtuBytes(), raisedBytes) : config.walMtuBytes();
+    }
+
     /**
-     * Returns the MTU in bytes.
+     * Returns the MTU in bytes for a private driver.
      *
      * @param driver the settings of the private driver.
      */
     static int of(final NodeConfig config, final DriverConfig driver)
     {
-        if (null != driver.setting(Configuration.PUBLICATION_TERM_WINDOW_LENGTH_PROP_NAME) ||
-            !config.nodes().values().stream().allMatch((node) -> Endpoint.isLoopback(node.forPeers().host())))
+        if (null != driver.setting(Configuration.PUBLICATION_TERM_WINDOW_LENGTH_PROP_NAME) || !isLoopback(config))
         {
-            return config.walMtuBytes();
+            return of(config);
         }
 
         long bufferBytes = config.walTermBytes();
@@ -54,7 +63,12 @@ final class LinkMtu
 
         final long bytes = Math.min(bufferBytes / DATAGRAMS_PER_BUFFER, Math.min(Datagram.MTU_MAX, loopbackMtu() - HEADER_BYTES));
 
-        return Math.min(config.loopbackMtuBytes(), Math.max(config.walMtuBytes(), (int)bytes)) & -FrameDescriptor.FRAME_ALIGNMENT;
+        return Math.min(config.loopbackMtuBytes(), Math.max(of(config), (int)bytes)) & -FrameDescriptor.FRAME_ALIGNMENT;
+    }
+
+    private static boolean isLoopback(final NodeConfig config)
+    {
+        return config.nodes().values().stream().allMatch((node) -> Endpoint.isLoopback(node.forPeers().host()));
     }
 
     /** Returns the MTU of the loopback interface, or 0 if it is unknown. */

@@ -13,7 +13,7 @@ class LinkMtuTest
 {
     @ParameterizedTest
     @CsvSource({
-        "belay.node.beta.endpoint,192.0.2.8:9002,8192",
+        "belay.node.beta.endpoint,192.0.2.8:9002,1408",
         "belay.wal.mtu,8192,8192",
         "belay.wal.mtu,1408,1408",
         "belay.wal.mtu.loopback,20010,20000",
@@ -29,5 +29,18 @@ class LinkMtuTest
         final NodeConfig config = new ConfigText().with("belay.frame.length.max", "4k").with(key, value).read();
 
         assertEquals(expected, LinkMtu.of(config, DriverConfig.of(DriverProfile.FRUGAL).with(key, value, "test")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "belay.node.beta.endpoint,192.0.2.8:9002,1408",
+        "belay.node.beta.endpoint,[2001:db8::8]:9002,1408",
+        "belay.node.beta.endpoint,[::1]:9002,8192",
+        "belay.wal.mtu,1408,1408",
+        "belay.wal.mtu,16384,16384",
+        "belay.wal.mtu.loopback,4100,4096"})
+    void shouldRaiseOnlyTheDefaultOverLoopbackWithASharedDriver(final String key, final String value, final int expected)
+    {
+        assertEquals(expected, LinkMtu.of(new ConfigText().with(key, value).read()));
     }
 }
