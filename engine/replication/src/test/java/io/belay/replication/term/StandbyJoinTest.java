@@ -116,15 +116,17 @@ class StandbyJoinTest
     {
         beginCatchUp(100);
         beta.isDiskBusy = true;
+        assertAppendIsNotPaused(1);
         final int answered = alpha.client.outcomes.size();
+        nodes.nowNs += TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS);
+        nodes.step();
+        alpha.client.append(BTC, "paused");
 
-        for (int i = 0; i < 25; i++)
-        {
-            alpha.client.append(BTC, "a");
-            nodes.pass(TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS));
-        }
+        nodes.pass(TimeUnit.MILLISECONDS.toNanos(100));
+        assertEquals(answered, alpha.client.outcomes.size());
 
-        assertEquals(answered + 25, alpha.client.outcomes.size());
+        nodes.pass(TimeUnit.MILLISECONDS.toNanos(400));
+        assertEquals(answered + 1, alpha.client.outcomes.size());
     }
 
     @Test
