@@ -209,7 +209,7 @@ class ConfigCommandTest
         final CommandRun run = assertExits(0, "config", "explain", "belay.wal.mtu", "--config", file("bad", "belay.wal.mtu=9k"));
 
         assertHas("WARNING no node would start: 'belay.wal.mtu=9k'", run.err());
-        assertHas("a multiple of 32 default 8192 machines may use different values in effect 9k (", run.out());
+        assertHas("a multiple of 32 default 1408 machines may use different values in effect 9k (", run.out());
     }
 
     @Test
