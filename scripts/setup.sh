@@ -204,7 +204,7 @@ build_if_stale()
         return
     fi
 
-    say "building Belay; this takes about a minute, and happens only on first use or after the sources change"
+    say "building Belay; this takes about a minute on first use, and later recompiles only what a change affects"
     begin_build
     build_module bench
     end_build
