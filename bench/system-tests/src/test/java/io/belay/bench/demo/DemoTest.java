@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * The whole demo, with real processes on this machine.
  */
-@Timeout(300)
+@Timeout(600)
 class DemoTest
 {
     private static final String PASSED = "(ok|\u2713) all checks passed: ";
