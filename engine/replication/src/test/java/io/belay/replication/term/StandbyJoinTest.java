@@ -129,6 +129,26 @@ class StandbyJoinTest
         assertEquals(answered + 1, alpha.client.outcomes.size());
     }
 
+    /** A session that begins with an up-to-date standby has no catch-up, so nothing sends it the later entries. */
+    @Test
+    void shouldAddStandbyThatWasUpToDateWhenItsSessionBegan()
+    {
+        beginCatchUp(3_000);
+        appendBesideSlowStandby(190, 400);
+        nodes.runUntil(() -> alpha.history(BTC).lastPosition() == beta.history(BTC).lastPosition());
+        alpha.walTo(TestNodes.BETA).restart(0);
+        nodes.pass(TimeUnit.MILLISECONDS.toNanos(200));
+        assertEquals(1, alpha.view(BTC).w());
+
+        for (int i = 0; i < 60; i++)
+        {
+            alpha.client.append(BTC, "a");
+            nodes.pass(TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS));
+        }
+
+        assertEquals(2, alpha.view(BTC).w(), nodes::toString);
+    }
+
     @Test
     void shouldCatchUpAnotherMarketWhileStandbyIsSlow()
     {
