@@ -1,6 +1,7 @@
 package io.belay.driver;
 
 import io.belay.driver.seal.Secret;
+import io.belay.transport.internal.SessionIds;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.NanoClock;
@@ -20,7 +21,7 @@ final class RequestSessions
     private final long timeoutNs;
     private long lastSweepNs;
 
-    /** One publication of a client. */
+    /** One stream of a client. It is listed under the ids of its two newest publications. */
     static final class Session
     {
         /** The secret of the latest datagram. A client may rotate its secret during a session. */
@@ -94,7 +95,10 @@ final class RequestSessions
             return false;
         }
 
-        final Session session = new Session();
+        final int previousId = SessionIds.previous(sessionId);
+        final Session previous = byId.get(previousId);
+        final Session session = null != previous && previous.belongsTo(secret) ? previous : new Session();
+        byId.remove(SessionIds.previous(previousId), session);
         session.secret = secret;
         session.lastReceivedNs = nowNs;
         byId.put(sessionId, session);

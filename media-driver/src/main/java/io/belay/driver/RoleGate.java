@@ -12,6 +12,7 @@ import io.belay.driver.RequestSessions.Session;
 import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Secret;
+import io.belay.transport.internal.SessionIds;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -109,7 +110,7 @@ final class RoleGate
 
         /**
          * Returns the request session that a publication replies to, or null. The mapping is learned from the setup frame, which
-         * is the first frame of every publication.
+         * is the first frame of every publication. A publication that continues another one replies to the same session.
          */
         private Session requestsOf(final DirectBuffer frame)
         {
@@ -117,7 +118,10 @@ final class RoleGate
             Session requests = requestsByReply.get(key);
             if (null == requests && HeaderFlyweight.HDR_TYPE_SETUP == typeOf(frame))
             {
-                requests = sessions.findFromAnyThread(frame.getInt(SETUP_INITIAL_TERM_OFFSET, LITTLE_ENDIAN));
+                final Session inherited =
+                    requestsByReply.get(Hashing.compoundKey(SessionIds.previous(sessionId(frame)), streamId(frame)));
+                requests = null != inherited ? inherited :
+                    sessions.findFromAnyThread(frame.getInt(SETUP_INITIAL_TERM_OFFSET, LITTLE_ENDIAN));
                 if (null != requests)
                 {
                     requestsByReply.put(key, requests);

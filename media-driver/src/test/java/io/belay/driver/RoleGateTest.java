@@ -17,6 +17,7 @@ import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
+import io.belay.transport.internal.SessionIds;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -216,5 +217,26 @@ class RoleGateTest
 
         assertTrue(admits(RISK, REQUEST_SESSION, READS));
         assertRepliesWith(RISK);
+    }
+
+    @Test
+    void shouldFollowASessionAndItsSecretThroughAnyNumberOfPublications()
+    {
+        openSession(RISK);
+        int requests = REQUEST_SESSION;
+        for (int i = 0; i <= RequestSessions.SESSIONS_PER_CLIENT_MAX; i++)
+        {
+            nowNs += TIMEOUT_NS / 2;
+            requests = SessionIds.next(requests);
+            assertTrue(admits(RISK, requests, READS));
+        }
+        final int replies = SessionIds.next(REPLY_SESSION);
+        publications.encrypt(setup(replies, FRAMES, REQUEST_SESSION), datagramEncryptor);
+        publications.onRemoved(REPLY_SESSION, FRAMES);
+
+        assertTrue(admits(NEXT_RISK, requests, READS));
+        assertTrue(admits(AUDIT, SessionIds.next(requests), READS), "another holder gets a session of its own");
+
+        assertEquals(Secret.nameOf(NEXT_RISK.id()), idOf(publications.encrypt(data(replies, FRAMES), datagramEncryptor)));
     }
 }

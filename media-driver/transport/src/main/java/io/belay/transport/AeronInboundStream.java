@@ -4,6 +4,7 @@ import static io.aeron.logbuffer.FrameDescriptor.UNFRAGMENTED;
 
 import java.util.concurrent.locks.LockSupport;
 
+import io.aeron.Aeron;
 import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Image;
 import io.aeron.Subscription;
@@ -27,6 +28,7 @@ final class AeronInboundStream implements InboundStream
     private static final int MESSAGE_BYTES = 2048;
 
     private final SourceEvents events;
+    private final SpySubscriptions spies;
     private final Sleeper sleeper;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
     private final ControlledFragmentHandler fragments = this::onFragment;
@@ -42,6 +44,7 @@ final class AeronInboundStream implements InboundStream
     private MessageHandler handler;
     /** The image of the most recent fragment. */
     private Image image;
+    private int sourceId;
     private Throwable failure;
     private boolean isDeclined;
     private int remaining;
@@ -51,9 +54,10 @@ final class AeronInboundStream implements InboundStream
      *
      * @param sleeper the sleeper of the polling thread, or null if that thread does not sleep.
      */
-    AeronInboundStream(final SourceListener listener, final Sleeper sleeper)
+    AeronInboundStream(final Aeron aeron, final SourceListener listener, final Sleeper sleeper)
     {
-        this.events = new SourceEvents(listener);
+        spies = new SpySubscriptions(aeron, this::onImageAvailable, this::onImageUnavailable);
+        events = new SourceEvents(listener, spies);
         this.sleeper = sleeper;
     }
 
@@ -125,6 +129,7 @@ final class AeronInboundStream implements InboundStream
         do
         {
             fragmentCount = subscription.controlledPoll(fragments, countLimit);
+            fragmentCount += spies.poll(fragments, countLimit - fragmentCount);
         }
         while (fragmentCount > 0 && remaining == countLimit && !isDeclined && null == failure);
 
@@ -159,6 +164,7 @@ final class AeronInboundStream implements InboundStream
     public void close()
     {
         subscription.close();
+        spies.close();
     }
 
     private ControlledFragmentHandler.Action onFragment(
@@ -179,15 +185,18 @@ final class AeronInboundStream implements InboundStream
         {
             // An image can be polled before its event is queued. The fragment is then deferred, so that the listener always
             // learns of a source before its first message, even if the source has returned with the same id.
-            if (!events.isKnown(image))
+            SourceEvents.KnownImage known = events.find(image);
+            if (null == known)
             {
                 events.deliverAll(assembler);
-                if (!events.isKnown(image))
+                known = events.find(image);
+                if (null == known)
                 {
                     isDeclined = true;
                     return ControlledFragmentHandler.Action.ABORT;
                 }
             }
+            sourceId = events.report(known);
         }
         catch (final RuntimeException | Error ex)
         {
@@ -226,7 +235,7 @@ final class AeronInboundStream implements InboundStream
     {
         try
         {
-            if (handler.onMessage(buffer, offset, length, header.sessionId()))
+            if (handler.onMessage(buffer, offset, length, sourceId))
             {
                 remaining--;
                 return ControlledFragmentHandler.Action.CONTINUE;

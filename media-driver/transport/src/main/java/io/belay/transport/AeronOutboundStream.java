@@ -1,5 +1,6 @@
 package io.belay.transport;
 
+import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.logbuffer.BufferClaim;
@@ -9,7 +10,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * An outbound stream over an Aeron publication. Translates Aeron's offer result codes into a boolean or an exception.
+ * An outbound stream over an Aeron publication. Translates Aeron's offer result codes into a boolean or an exception. Before
+ * the publication reaches its maximum position, the stream continues on the {@link NextPublication}.
  */
 final class AeronOutboundStream implements OutboundStream
 {
@@ -19,12 +21,17 @@ final class AeronOutboundStream implements OutboundStream
      */
     private static final int ADMIN_ACTION_ATTEMPTS = 16;
 
-    private final ExclusivePublication publication;
+    private final Aeron aeron;
     private final BufferClaim claim = new BufferClaim();
     private final Sleeper sleeper;
-    private final Sleeper.Route route;
-    private final LongMessagePublisher longMessagePublisher;
+    private final Sleeper driverThread;
+    private final int sourceId;
     private final int messageLengthMax;
+    /** Volatile for {@link #addDestination}. */
+    private volatile ExclusivePublication publication;
+    private NextPublication next;
+    private Sleeper.Route route;
+    private LongMessagePublisher longMessagePublisher;
     private long driverWokenPosition;
     private boolean isClaimed;
 
@@ -35,13 +42,24 @@ final class AeronOutboundStream implements OutboundStream
      * @param driverThread the sleeper of the thread that runs the publication's driver if that is a private driver, otherwise
      *                     null.
      */
-    AeronOutboundStream(final ExclusivePublication publication, final Sleeper sleeper, final Sleeper driverThread)
+    AeronOutboundStream(
+        final Aeron aeron, final ExclusivePublication publication, final Sleeper sleeper, final Sleeper driverThread)
     {
-        this.publication = publication;
+        this.aeron = aeron;
         this.sleeper = sleeper;
-        longMessagePublisher = new LongMessagePublisher(publication);
+        this.driverThread = driverThread;
+        sourceId = publication.sessionId();
         messageLengthMax = Channels.messageLengthMax(
             publication.termBufferLength(), publication.maxPayloadLength() + DataHeaderFlyweight.HEADER_LENGTH);
+        use(publication);
+    }
+
+    private void use(final ExclusivePublication opened)
+    {
+        publication = opened;
+        next = new NextPublication(aeron, opened);
+        longMessagePublisher = new LongMessagePublisher(opened);
+        driverWokenPosition = 0;
         route = (Channels.isIpc(publication.channel()) ?
             Sleeper.Route.toThreads(publication.sessionId(), publication.streamId()) :
             Sleeper.Route.toNetwork(publication.sessionId(), publication.streamId())).drivenBy(driverThread);
@@ -49,6 +67,31 @@ final class AeronOutboundStream implements OutboundStream
         {
             sleeper.writes(route);
         }
+    }
+
+    /** Returns false while the stream is moving to its next publication, which callers see as back pressure. */
+    private boolean isWritable()
+    {
+        if (!next.isNeeded())
+        {
+            return true;
+        }
+
+        final ExclusivePublication previous = publication;
+        final ExclusivePublication opened = next.poll();
+        if (null != opened)
+        {
+            use(opened);
+            previous.close();
+        }
+        else if (null != sleeper)
+        {
+            sleeper.wrote(route);
+            sleeper.needsDriver(route);
+            sleeper.expects();
+        }
+
+        return null != opened;
     }
 
     void addDestination(final String channel)
@@ -61,6 +104,11 @@ final class AeronOutboundStream implements OutboundStream
     {
         requireNoClaim();
         requireLength(length, claimLengthMax());
+        if (!isWritable())
+        {
+            return false;
+        }
+
         final long startPosition = publication.position();
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
@@ -119,6 +167,11 @@ final class AeronOutboundStream implements OutboundStream
     {
         requireNoClaim();
         requireLength(length, messageLengthMax());
+        if (!isWritable())
+        {
+            return false;
+        }
+
         final long startPosition = publication.position();
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
@@ -158,7 +211,7 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public int sourceId()
     {
-        return publication.sessionId();
+        return sourceId;
     }
 
     /** Aborts an open claim first. Readers would otherwise be blocked at it until the driver unblocks the publication. */
@@ -170,6 +223,7 @@ final class AeronOutboundStream implements OutboundStream
             abort();
         }
         publication.close();
+        next.close();
     }
 
     /** Checks the length here, because under back pressure Aeron does not, and an oversized message would be retried forever. */
@@ -216,10 +270,6 @@ final class AeronOutboundStream implements OutboundStream
         if (Publication.CLOSED == result)
         {
             throw closed();
-        }
-        if (Publication.MAX_POSITION_EXCEEDED == result)
-        {
-            throw new TransportException(name() + " has reached its maximum position");
         }
 
         if (publication.position() > startPosition)

@@ -300,13 +300,14 @@ public final class AeronStreams implements Streams, AutoCloseable
 
     private OutboundStream outbound(final String channel, final int streamId, final Sleeper sleeper, final Sleeper driverThread)
     {
-        return new AeronOutboundStream(openStream(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
+        return new AeronOutboundStream(
+            aeron, openStream(() -> aeron.addExclusivePublication(channel, streamId)), sleeper, driverThread);
     }
 
     private InboundStream inbound(
         final String channel, final int streamId, final SourceListener listener, final Sleeper sleeper)
     {
-        final AeronInboundStream stream = new AeronInboundStream(listener, sleeper);
+        final AeronInboundStream stream = new AeronInboundStream(aeron, listener, sleeper);
         stream.subscription(openStream(() ->
             aeron.addSubscription(channel, streamId, stream::onImageAvailable, stream::onImageUnavailable)));
 

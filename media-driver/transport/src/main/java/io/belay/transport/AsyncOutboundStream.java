@@ -42,7 +42,7 @@ final class AsyncOutboundStream implements OutboundStream
             try
             {
                 final ExclusivePublication publication = aeron.getExclusivePublication(registrationId);
-                opened = null == publication ? null : new AeronOutboundStream(publication, sleeper, driverThread);
+                opened = null == publication ? null : new AeronOutboundStream(aeron, publication, sleeper, driverThread);
                 if (null == opened && null != sleeper)
                 {
                     sleeper.expects();

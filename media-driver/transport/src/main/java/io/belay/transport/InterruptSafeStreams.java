@@ -37,7 +37,7 @@ final class InterruptSafeStreams implements Streams
     @Override
     public OutboundStream outbound(final String channel, final int streamId)
     {
-        return new AeronOutboundStream(streams.openStream(() -> await(
+        return new AeronOutboundStream(aeron, streams.openStream(() -> await(
             aeron.asyncAddExclusivePublication(channel, streamId),
             aeron::getExclusivePublication, aeron::asyncRemovePublication)), sleeper, null);
     }
@@ -45,7 +45,7 @@ final class InterruptSafeStreams implements Streams
     @Override
     public InboundStream inbound(final String channel, final int streamId, final SourceListener listener)
     {
-        final AeronInboundStream stream = new AeronInboundStream(listener, sleeper);
+        final AeronInboundStream stream = new AeronInboundStream(aeron, listener, sleeper);
         stream.subscription(streams.openStream(() -> await(
             aeron.asyncAddSubscription(channel, streamId, stream::onImageAvailable, stream::onImageUnavailable),
             aeron::getSubscription, aeron::asyncRemoveSubscription)));

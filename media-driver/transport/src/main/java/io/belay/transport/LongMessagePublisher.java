@@ -27,7 +27,7 @@ final class LongMessagePublisher
      * Padding is appended in pieces of this size. A padding frame is sent as a unit, so a long one would move the sender far
      * beyond the receiver's window.
      */
-    private static final int PADDING_BYTES = 32 << 10;
+    static final int PADDING_BYTES = 32 << 10;
 
     private final ExclusivePublication publication;
     private final BufferClaim guard = new BufferClaim();

@@ -89,7 +89,8 @@ public interface OutboundStream extends AutoCloseable
     boolean isConnected();
 
     /**
-     * Returns the source id that receivers see for this stream's messages. Over Aeron it is the session id.
+     * Returns the source id that receivers see for this stream's messages. Over Aeron it is the session id of the stream's first
+     * publication. A receiver that joins a later publication sees the id of that one.
      */
     int sourceId();
 

@@ -2,31 +2,65 @@ package io.belay.transport;
 
 import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Image;
+import io.belay.transport.internal.SessionIds;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
 /**
- * Passes image availability events from Aeron's conductor thread to the thread that polls the stream.
+ * Passes image availability events from Aeron's conductor thread to the thread that polls the stream. The successive publications
+ * of one sender are reported as one source, provided that no message was lost between them; see {@link PublicationLifetime}.
  * <p>
- * Only the conductor thread allocates, and only when a source becomes available or unavailable. Checking for events costs the
- * polling thread one volatile read.
+ * Allocates only when an image becomes available or unavailable. Checking for events costs the polling thread one volatile read.
  */
 final class SourceEvents
 {
-    private static final Image[] NO_IMAGES = new Image[0];
-
     private final ManyToOneConcurrentLinkedQueue<Event> queue = new ManyToOneConcurrentLinkedQueue<>();
     private final SourceListener listener;
+    private final SpySubscriptions spies;
     private Event undelivered;
-    private Image[] known = NO_IMAGES;
+    private KnownImage[] known = new KnownImage[0];
+    private int sourceCount;
 
     private record Event(Image image, boolean isAvailable)
     {
     }
 
-    SourceEvents(final SourceListener listener)
+    /** An image, and the source that it belongs to. */
+    static final class KnownImage
+    {
+        private final Image image;
+        private final Source source;
+        private final PublicationLifetime lifetime;
+        private boolean hasSuccessor;
+
+        private KnownImage(final Image image, final Source source)
+        {
+            this.image = image;
+            this.source = source;
+            lifetime = PublicationLifetime.of(image.termBufferLength());
+        }
+
+        private boolean isReplaced()
+        {
+            return hasSuccessor && lifetime.isConsumed(image.position());
+        }
+    }
+
+    private static final class Source
+    {
+        private final int id;
+        private boolean isReported;
+
+        Source(final int id)
+        {
+            this.id = id;
+        }
+    }
+
+    SourceEvents(final SourceListener listener, final SpySubscriptions spies)
     {
         this.listener = listener;
+        this.spies = spies;
     }
 
     /** Queues an event. Called on the conductor thread. */
@@ -35,23 +69,40 @@ final class SourceEvents
         queue.offer(new Event(image, isAvailable));
     }
 
-    /** Returns whether this image was reported to the listener. Compares identity, because a session id can be reused. */
-    boolean isKnown(final Image image)
+    /** Returns null unless the image's event was delivered. Compares identity, because a session id can be reused. */
+    KnownImage find(final Image image)
     {
-        for (final Image candidate : known)
+        for (final KnownImage candidate : known)
         {
-            if (candidate == image)
+            if (candidate.image == image)
             {
-                return true;
+                return candidate;
             }
         }
 
-        return false;
+        return null;
+    }
+
+    /**
+     * Returns the id of an image's source, after reporting it as available if necessary. A source that has lost one of two images
+     * is thus reported again before its next message.
+     */
+    int report(final KnownImage image)
+    {
+        final Source source = image.source;
+        if (!source.isReported)
+        {
+            listener.onSourceAvailable(source.id);
+            source.isReported = true;
+            sourceCount++;
+        }
+
+        return source.id;
     }
 
     int sourceCount()
     {
-        return known.length;
+        return sourceCount;
     }
 
     /** Delivers the queued events. If the listener throws, that event is delivered again by the next call. */
@@ -60,19 +111,64 @@ final class SourceEvents
         while (null != undelivered || null != (undelivered = queue.poll()))
         {
             final Image image = undelivered.image;
+            final KnownImage found = find(image);
             if (undelivered.isAvailable)
             {
-                listener.onSourceAvailable(image.sessionId());
-                known = ArrayUtil.add(known, image);
+                report(null == found ? add(image) : found);
             }
-            else if (isKnown(image))
+            else if (null != found)
             {
-                listener.onSourceUnavailable(image.sessionId());
-                known = ArrayUtil.remove(known, image);
+                remove(found, !found.isReplaced());
                 assembler.freeSessionBuffer(image.sessionId());
             }
             undelivered = null;
         }
+    }
+
+    /** Records an image. A receiver that joins while two publications overlap gets their images in either order. */
+    private KnownImage add(final Image image)
+    {
+        KnownImage added = new KnownImage(image, new Source(image.sessionId()));
+        for (final KnownImage other : known)
+        {
+            if (precedes(other, image))
+            {
+                added = new KnownImage(image, other.source);
+                other.hasSuccessor = true;
+            }
+            else if (precedes(added, other.image) && 0 == other.image.position())
+            {
+                added = new KnownImage(image, other.source);
+                added.hasSuccessor = true;
+            }
+        }
+        known = ArrayUtil.add(known, added);
+        spies.onAvailable(image);
+
+        return added;
+    }
+
+    private static boolean precedes(final KnownImage earlier, final Image later)
+    {
+        return SessionIds.next(earlier.image.sessionId()) == later.sessionId() && 0 == later.joinPosition() &&
+            earlier.lifetime.mayOverlap(earlier.image.position()) &&
+            earlier.image.sourceIdentity().equals(later.sourceIdentity());
+    }
+
+    private void remove(final KnownImage image, final boolean endsSource)
+    {
+        if (endsSource && image.source.isReported)
+        {
+            listener.onSourceUnavailable(image.source.id);
+            image.source.isReported = false;
+            sourceCount--;
+        }
+        known = ArrayUtil.remove(known, image);
+        for (final KnownImage other : known)
+        {
+            other.hasSuccessor &= !endsSource || other.source != image.source;
+        }
+        spies.onUnavailable(image.image);
     }
 
     /** Reports all sources as unavailable, because the subscription is closed or the driver is lost. */
@@ -80,9 +176,7 @@ final class SourceEvents
     {
         while (known.length > 0)
         {
-            final Image image = known[0];
-            listener.onSourceUnavailable(image.sessionId());
-            known = ArrayUtil.remove(known, image);
+            remove(known[0], true);
         }
     }
 }

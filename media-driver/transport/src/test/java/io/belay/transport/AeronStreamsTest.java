@@ -293,7 +293,7 @@ class AeronStreamsTest
     void shouldNeverReportBackPressureWhenATermEnds()
     {
         final ExclusivePublication publication = streams.aeron().addExclusivePublication(IPC, 1);
-        final OutboundStream out = new AeronOutboundStream(publication, null, null);
+        final OutboundStream out = new AeronOutboundStream(fixture.streams.aeron(), publication, null, null);
         final InboundStream in = connected(out, IPC, 1);
 
         for (int i = 0; publication.position() < 20L * TERM_BYTES; i++)

@@ -115,7 +115,7 @@ class LongMessagePublisherTest
             final Subscription in = fixture.streams.aeron().addSubscription(Channels.ipc(), 1);
             final ExclusivePublication publication =
                 fixture.streams.aeron().addExclusivePublication(Channels.ipc(Channels.FRAME_TERM_BYTES, 8192), 1);
-            final OutboundStream out = new AeronOutboundStream(publication, null, null);
+            final OutboundStream out = new AeronOutboundStream(fixture.streams.aeron(), publication, null, null);
             for (int i = 0; i < 4; i++)
             {
                 Await.until("the stream is drained", () ->
