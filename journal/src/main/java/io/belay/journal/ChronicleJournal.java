@@ -1,15 +1,11 @@
 package io.belay.journal;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
-
 import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.CycleWriter;
 import io.belay.journal.chronicle.JournalOpener;
+import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.chronicle.Retention;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
@@ -30,6 +26,11 @@ import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The on-disk {@link Journal}. {@link JournalFiles} describes its directory, and {@link Envelope} the header of each record.
@@ -61,6 +62,12 @@ public final class ChronicleJournal implements Journal
     /** The maximum overhead of a record in bytes: length word, envelope and padding. */
     private static final int FRAMING_BYTES = Integer.BYTES + Envelope.LENGTH + Envelope.ALIGNMENT;
 
+    static
+    {
+        OpenJournal.register((journal) -> journal.parts);
+    }
+
+    private final OpenJournal parts;
     private final JournalPaths paths;
     private final EpochClock clock;
     private final JournalListener listener;
@@ -116,15 +123,18 @@ public final class ChronicleJournal implements Journal
         this.fileFirstSequence = appendedSequence + 1;
         retention = new Retention(catalog, paths, journalId, config, clock, disk);
         sharedHolder = retention.newHolder("program");
+        final CycleSealer sealer =
+            new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener);
         housekeeping = new JournalHousekeeping(
             preparer,
-            new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener),
+            sealer,
             retention,
             new HousekeepingThrottle(() -> isRolling ? 0 : durableBytes),
             this::durableSequence,
             listener,
             clock.wall(),
             (ex) -> fail("housekeeping", ex));
+        parts = new OpenJournal(config, catalog, sealer, disk, housekeeping);
     }
 
     /**

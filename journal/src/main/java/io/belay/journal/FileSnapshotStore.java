@@ -212,4 +212,37 @@ public final class FileSnapshotStore implements SnapshotStore
     {
         Path path() throws IOException;
     }
+
+    /** Returns the markets for which this store may have snapshots. */
+    public List<Long> marketIds()
+    {
+        synchronized (marketDirectories)
+        {
+            return List.copyOf(marketDirectories.keySet());
+        }
+    }
+
+    /** Returns the path of a snapshot. The store deletes the file when it has enough newer snapshots. */
+    public Path file(final StoredSnapshot snapshot)
+    {
+        return marketDirectory(snapshot.marketId()).file(snapshot);
+    }
+
+    /**
+     * Stops using a snapshot that is corrupt or missing, and keeps its file under another name. Blocks on disk I/O.
+     *
+     * @param snapshot the damaged snapshot.
+     * @return the new path of the file.
+     * @throws SnapshotException with reason {@code FAILED} if the file cannot be renamed.
+     */
+    public Path setAsideDamaged(final StoredSnapshot snapshot)
+    {
+        return resolvePath(() -> marketDirectory(snapshot.marketId()).markDamaged(snapshot));
+    }
+
+    /** Returns the file of a market's damaged snapshot that is newer than all its usable ones, or null if there is none. */
+    public Path unreplacedDamage(final long marketId)
+    {
+        return marketDirectory(marketId).unreplacedDamage();
+    }
 }

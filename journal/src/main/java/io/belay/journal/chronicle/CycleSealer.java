@@ -51,6 +51,7 @@ public final class CycleSealer implements AutoCloseable
     private Path path;
     private SealingWalk walk;
     private CycleSummary pendingSummary;
+    private volatile boolean isClientsRequested;
     private boolean isClientsDue;
     private boolean isClientsWritten;
     /**
@@ -150,7 +151,7 @@ public final class CycleSealer implements AutoCloseable
             if (walk.step(bytes))
             {
                 pendingSummary = walk.summary(clock.time());
-                isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength());
+                isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength()) || isClientsRequested;
                 isClientsWritten = false;
                 sealedMarkets = walk.markets();
                 sealedCycle = pendingSummary.cycle();
@@ -236,6 +237,7 @@ public final class CycleSealer implements AutoCloseable
                 clientsFile.write(path, summary, sealedMarkets, disk);
                 schedule.onTablesWritten(Files.size(CycleName.clients(path)));
                 isClientsWritten = true;
+                isClientsRequested = false;
             }
 
             SummaryFile.write(path, summary, disk);
@@ -269,6 +271,12 @@ public final class CycleSealer implements AutoCloseable
                 Files.deleteIfExists(CycleName.clients(cycle.path()));
             }
         }
+    }
+
+    /** Makes the next summary come with the deduplication tables, because the stored ones are damaged. Thread-safe. */
+    public void requestClientsFile()
+    {
+        isClientsRequested = true;
     }
 
     /** Closes the file that is being read, if any. */

@@ -155,6 +155,7 @@ public final class JournalOpener
         Files.createDirectories(paths.queue());
 
         final MarkerFile identity = MarkerFile.read(paths.identity());
+        new CycleReplacement(paths, disk).recover();
         scan = JournalScan.of(paths, config.checkedBytes());
         final List<Cycle> sealed = new JournalRecovery(paths.queue(), paths.cycles(), disk).run(scan);
         journalId = scan.isEmpty() ? newId.applyAsLong(newJournalId()) : scan.journalId();

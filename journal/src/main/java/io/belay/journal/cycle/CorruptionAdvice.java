@@ -5,14 +5,13 @@ package io.belay.journal.cycle;
  */
 public final class CorruptionAdvice
 {
+    /** The warning that accompanies every report of damage. */
+    public static final String KEEP = "Delete nothing, and keep the node's directory in place: it may be the only copy.";
+
     /** The remedy when data is known to be missing or corrupt. */
-    public static final String RESTORE =
-        "Delete nothing: move the node's directory away and run `belay verify` on it. Run `belay " +
-        "verify` on the other node's journal too. If that journal is intact and ends no earlier (verify shows each market's " +
-        "last txid), start this node on an empty directory: it resynchronises from the other node, whether it is owner or " +
-        "standby, unless retention has deleted the beginning there. Never empty both: if both journals are corrupt, `belay " +
-        "export` writes the entries before the corruption. A market with w=1 has no second replica: only a backup of this " +
-        "journal can replace the file.";
+    public static final String RESTORE = KEEP + " A running node repairs its sealed files from the other node or the cold " +
+        "tier. For a stopped node, `belay verify` shows the damage, and `belay verify --repair` repairs it. If that fails, " +
+        "follow the runbook \"Disk corrupt\". A market with w=1 has no second replica: only a backup can replace its entries.";
 
     /** The remedy when a reader outside the node finds unreadable data, which may or may not be data loss. */
     public static final String RUN_VERIFY =

@@ -45,6 +45,12 @@ public interface Disk
     /** Writes all remaining bytes of a buffer at a file offset, without an fsync. */
     void write(Path file, FileChannel channel, ByteBuffer bytes, long offset) throws IOException;
 
+    /** Reads for a scrub or a repair, like {@link FileChannel#read(ByteBuffer, long)}. */
+    default int read(final Path file, final FileChannel channel, final ByteBuffer bytes, final long offset) throws IOException
+    {
+        return channel.read(bytes, offset);
+    }
+
     /**
      * Reserves blocks for the start of a file without writing them. They read as zeros, also after a power failure.
      *

@@ -36,6 +36,7 @@ public final class SnapshotDirectory
     private final ErrorHandler errorHandler;
     private final List<StoredSnapshot> stored = new ArrayList<>(); // Newest first.
     private final Map<StoredSnapshot, Integer> readerCounts = new HashMap<>();
+    private Path newestDamaged;
     private long nextGeneration = 1;
     private long nextTemporary = 1;
 
@@ -66,6 +67,12 @@ public final class SnapshotDirectory
             reserve(file);
         }
 
+        for (final Path file : files(SnapshotName.DAMAGED_SUFFIX))
+        {
+            reserve(file);
+            onDamaged(file);
+        }
+
         final List<Path> files = files(SnapshotName.STORED_SUFFIX);
         files.forEach(this::reserve);
         files.forEach(this::load);
@@ -93,12 +100,15 @@ public final class SnapshotDirectory
             }
             else
             {
+                onDamaged(file);
                 errorHandler.onError(new SnapshotException(SnapshotException.Reason.DAMAGED, "snapshot " + file +
-                    " is corrupt or does not belong to market " + MarketId.toHex(marketId) + ", and is not used. Delete it"));
+                    " is corrupt or does not belong to market " + MarketId.toHex(marketId) + ", and is not used. Keep it until " +
+                    "the market has an intact snapshot that is at least as new"));
             }
         }
         catch (final IOException | SnapshotException ex)
         {
+            onDamaged(file);
             errorHandler.onError(new SnapshotException(SnapshotException.Reason.FAILED, "snapshot " + file +
                 " cannot be read, and is not used: check the disk", ex));
         }
@@ -250,6 +260,52 @@ public final class SnapshotDirectory
         return target;
     }
 
+    /** Renames a damaged snapshot. An empty file stands for a missing one, so that the loss is still known after a restart. */
+    public synchronized Path markDamaged(final StoredSnapshot snapshot) throws IOException
+    {
+        final Path target = path.resolve(name(file(snapshot)).replace(SnapshotName.STORED_SUFFIX, SnapshotName.DAMAGED_SUFFIX));
+        disk.createDirectory(path);
+        if (null == unreplacedDamage())
+        {
+            files(SnapshotName.DAMAGED_SUFFIX).stream().filter((file) -> !file.equals(target)).forEach(this::deleteOrReport);
+        }
+
+        if (Files.exists(file(snapshot)))
+        {
+            Files.move(file(snapshot), target, StandardCopyOption.ATOMIC_MOVE);
+        }
+        else if (Files.notExists(target))
+        {
+            Files.createFile(target);
+        }
+
+        stored.remove(snapshot);
+        onDamaged(target);
+        disk.fsyncDirectory(path);
+
+        return target;
+    }
+
+    private void onDamaged(final Path file)
+    {
+        if (SnapshotName.generation(name(file)) > 0 && (null == unreplacedDamage() || file.compareTo(newestDamaged) > 0))
+        {
+            newestDamaged = file;
+        }
+    }
+
+    /** Returns the newest damaged file, or null if a stored snapshot has at least its txid or an operator has moved it away. */
+    public synchronized Path unreplacedDamage()
+    {
+        if (null != newestDamaged && (Files.notExists(newestDamaged) ||
+            (!stored.isEmpty() && name(file(stored.get(0))).compareTo(SnapshotName.txid(name(newestDamaged))) > 0)))
+        {
+            newestDamaged = null;
+        }
+
+        return newestDamaged;
+    }
+
     /** Deletes a file, reporting a failure to the error handler. Also hides a new name whose durability is unknown. */
     private void deleteOrReport(final Path target)
     {
@@ -322,7 +378,7 @@ public final class SnapshotDirectory
         }
     }
 
-    private Path file(final StoredSnapshot snapshot)
+    public Path file(final StoredSnapshot snapshot)
     {
         return path.resolve(SnapshotName.stored(snapshot.txid(), snapshot.generation()));
     }

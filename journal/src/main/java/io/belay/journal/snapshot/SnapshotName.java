@@ -15,6 +15,7 @@ import io.belay.journal.SnapshotHeadCodec;
  * <pre>
  *   0000000000000001042-000007.snapshot     snapshot as of txid 1042, the seventh stored on this node (its generation)
  *   0000000000000001042-000007.superseded   the same after its history was discarded; kept only for operators
+ *   0000000000000001042-000007.damaged      the same after it was found corrupt; empty if it was missing
  *   (digest)-(header)-(total).part          partial transfer: the header's SHA-256 in hex, header length, total length
  *   000008.tmp                              snapshot that an application is still writing
  * </pre>
@@ -23,12 +24,13 @@ public final class SnapshotName
 {
     public static final String STORED_SUFFIX = ".snapshot";
     static final String SUPERSEDED_SUFFIX = ".superseded";
+    static final String DAMAGED_SUFFIX = ".damaged";
     static final String PART_SUFFIX = ".part";
     static final String TEMPORARY_SUFFIX = ".tmp";
 
     private static final int TXID_LENGTH = 19;
 
-    private static final Pattern STORED = Pattern.compile("(\\d{19})-(\\d{6,18})\\.(?:snapshot|superseded)");
+    private static final Pattern STORED = Pattern.compile("(\\d{19})-(\\d{6,18})\\.(?:snapshot|superseded|damaged)");
     private static final Pattern PART = Pattern.compile("([0-9a-f]{64})-(\\d{1,9})-(\\d{1,18})\\.part");
 
     private SnapshotName()

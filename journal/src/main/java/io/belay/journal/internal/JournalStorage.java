@@ -1,0 +1,23 @@
+package io.belay.journal.internal;
+
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.disk.Disk;
+
+import java.io.IOException;
+
+/**
+ * The directory and the disk of a journal.
+ *
+ * @param directBytes  the block size for direct I/O, or 0 if the file system has none.
+ * @param reserveBytes the free space that a repair must leave for appends.
+ */
+record JournalStorage(JournalPaths paths, long journalId, Disk disk, int directBytes, long reserveBytes)
+{
+    void requireFreeSpace(final long bytes) throws IOException
+    {
+        if (disk.usableBytes(paths.directory()) - reserveBytes < bytes)
+        {
+            throw new IOException("the disk of " + paths.directory() + " is too full for the repair. Free disk space");
+        }
+    }
+}

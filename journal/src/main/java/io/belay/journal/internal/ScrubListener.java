@@ -1,0 +1,14 @@
+package io.belay.journal.internal;
+
+/** Receives the findings of a {@link Scrubber}, on its thread. */
+public interface ScrubListener
+{
+    /** Called when damage is found, and again if its repair is refused later. */
+    default void onDamage(final Damage damage)
+    {
+    }
+
+    default void onRepaired(final Damage damage)
+    {
+    }
+}

@@ -1,0 +1,250 @@
+package io.belay.journal.internal;
+
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.Cycle;
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.StoredSnapshot;
+import io.belay.journal.chronicle.OpenJournal;
+import io.belay.journal.cycle.CycleCatalog;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.support.thread.Interrupts;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.EpochClock;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Verifies a node's sealed files and snapshots from the device, and repairs them. Run it on one background thread that sleeps
+ * {@link #IDLE_MS} between calls, and close it before the journal. All methods except those of {@link Agent} are thread-safe.
+ * <p>
+ * The scrubber retains nothing: a file may be deleted while it is being verified or repaired.
+ */
+public final class Scrubber implements Agent
+{
+    /** The pause after each read of 64 KiB, which limits scrubbing to about 6 MB/s. */
+    public static final long IDLE_MS = 10;
+    private static final long REFRESH_MS_MIN = 100;
+    private static final long REFRESH_MS_MAX = 2_000;
+    private static final long SAVE_MS = 10_000;
+
+    private final EpochClock clock;
+    private final long refreshMs;
+    private final CycleCatalog catalog;
+    private final DamageList damage;
+    private final CycleRepairs repairs;
+    private final JournalTargets journalTargets;
+    private final SnapshotTargets snapshotTargets;
+    private final ScrubCursor cursor;
+    private final ScrubSchedule schedule;
+    private final TargetVerifier verifier;
+    private final Set<Integer> suspectCycles = ConcurrentHashMap.newKeySet();
+    private final Set<StoredSnapshot> suspectSnapshots = ConcurrentHashMap.newKeySet();
+    private volatile String problem;
+    private ScrubSchedule.Task task;
+    private long refreshedMs;
+    private long savedMs;
+
+    /** Creates a scrubber whose passes start {@code intervalMs} apart, or follow each other if they take longer. */
+    public Scrubber(
+        final ChronicleJournal journal, final FileSnapshotStore snapshots, final Path nodeDirectory, final long intervalMs,
+        final EpochClock clock, final ScrubListener listener)
+    {
+        final OpenJournal open = OpenJournal.of(journal);
+        this.clock = clock;
+        refreshMs = Math.max(REFRESH_MS_MIN, Math.min(REFRESH_MS_MAX, intervalMs));
+        catalog = open.catalog();
+        final JournalStorage storage = new JournalStorage(
+            new JournalPaths(open.config().directory()), journal.journalId(), open.disk(),
+            open.disk().directBytes(catalog.containing(Long.MAX_VALUE).path()),
+            open.config().reserveBytes() + open.config().cycleBytes());
+        damage = new DamageList(listener);
+        repairs = new CycleRepairs(open, storage, damage);
+        journalTargets = new JournalTargets(open, storage, damage, repairs);
+        snapshotTargets = new SnapshotTargets(snapshots, damage);
+        cursor = new ScrubCursor(storage);
+        schedule = new ScrubSchedule(catalog, journalTargets, snapshotTargets, cursor, intervalMs);
+        verifier = new TargetVerifier(storage, damage);
+        cursor.suspectCycles.forEach((cycle) -> suspectCycles.add(cycle.intValue()));
+    }
+
+    /** Does one step, and returns 0 so that the caller pauses. Blocks on disk I/O, for as long as a repair takes. */
+    @Override
+    public int doWork()
+    {
+        final long nowMs = clock.time();
+        checkSuspects(nowMs);
+        if (Math.abs(nowMs - refreshedMs) >= refreshMs)
+        {
+            refreshedMs = nowMs;
+            refresh(nowMs);
+        }
+
+        repairs.doWork(nowMs);
+        task = null == task ? schedule.next(nowMs) : task;
+        if (null != task && !verifier.step(task.targets(), nowMs))
+        {
+            task.onDone().run();
+            task = null;
+        }
+
+        return 0;
+    }
+
+    private void checkSuspects(final long nowMs)
+    {
+        if (suspectCycles.isEmpty() && suspectSnapshots.isEmpty())
+        {
+            return;
+        }
+
+        for (final int number : List.copyOf(suspectCycles))
+        {
+            final Cycle cycle = catalog.after(number - 1);
+            if (null == cycle || cycle.cycle() != number)
+            {
+                suspectCycles.remove(number);
+            }
+            else if (null != cycle.summary())
+            {
+                journalTargets.of(cycle).forEach((target) -> verifier.verifyNow(target, nowMs));
+                suspectCycles.remove(number);
+            }
+        }
+
+        for (final StoredSnapshot snapshot : List.copyOf(suspectSnapshots))
+        {
+            verifier.verifyNow(snapshotTargets.of(snapshot), nowMs);
+            suspectSnapshots.remove(snapshot);
+        }
+    }
+
+    private void refresh(final long nowMs)
+    {
+        schedule.refresh(nowMs);
+        schedule.sample().forEach((target) -> verifier.checkLength(target, nowMs));
+        verifier.retryFailed(nowMs);
+        journalTargets.checkClients();
+        snapshotTargets.refresh();
+        try
+        {
+            if (Math.abs(nowMs - savedMs) >= SAVE_MS)
+            {
+                save();
+                savedMs = nowMs;
+            }
+
+            problem = null;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            problem = "the scrubber has failed, and retries: " + ex + ". Check the disk.";
+        }
+    }
+
+    /** Saves the progress together with the damage that it has passed, so that a restart finds that damage again at once. */
+    private void save() throws IOException
+    {
+        cursor.suspectCycles.clear();
+        Stream.of(suspectCycles.stream(), repairs.damagedCycles().stream(), verifier.failedCycles()).flatMap(Function.identity())
+            .forEach((cycle) -> cursor.suspectCycles.add((long)cycle));
+        cursor.save();
+    }
+
+    /** Verifies the file that contains a sequence without throttling, as soon as it is sealed. */
+    public void checkNow(final long sequence)
+    {
+        final Cycle cycle = catalog.containing(sequence);
+        if (null != cycle)
+        {
+            suspectCycles.add(cycle.cycle());
+        }
+    }
+
+    /** Verifies a snapshot without throttling. */
+    public void checkNow(final StoredSnapshot snapshot)
+    {
+        suspectSnapshots.add(snapshot);
+    }
+
+    /** Returns the damage that has not been repaired yet. */
+    public List<Damage> damage()
+    {
+        return damage.all();
+    }
+
+    /** Returns the repairs that wait for entries. */
+    public List<PendingRepair> repairs()
+    {
+        return repairs.pending();
+    }
+
+    public long scrubbedBytes()
+    {
+        return verifier.verifiedBytes();
+    }
+
+    public long damagedCount()
+    {
+        return damage.damagedCount.get();
+    }
+
+    public long repairedCount()
+    {
+        return damage.repairedCount.get();
+    }
+
+    /** Returns when the current or last pass started, in Unix milliseconds, or 0 if none has. */
+    public long passStartMs()
+    {
+        return cursor.passStartMs;
+    }
+
+    /** Returns when the last complete pass ended, in Unix milliseconds, or 0 if none has. */
+    public long lastPassMs()
+    {
+        return cursor.passEndMs;
+    }
+
+    /** Returns why a file cannot be verified or the scrubber cannot do its other work, or null if there is no such problem. */
+    public String problem()
+    {
+        final String failure = verifier.problem();
+
+        return null == failure ? problem : failure;
+    }
+
+    @Override
+    public void onClose()
+    {
+        try
+        {
+            Interrupts.deferDuring(() ->
+            {
+                save();
+
+                return cursor;
+            });
+        }
+        catch (final IOException ignore)
+        {
+            // The next run repeats the work since the last save.
+        }
+        finally
+        {
+            CloseHelper.quietCloseAll(repairs, verifier);
+        }
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "journal-scrubber";
+    }
+}
