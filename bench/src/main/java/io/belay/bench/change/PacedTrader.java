@@ -18,10 +18,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * longest gap between acknowledgements, and the latency of each append from its scheduled send time. Any outcome other than
  * DURABLE counts as an error.
  */
-final class PacedTrader
+public final class PacedTrader
 {
-    /** The only market in the owner change and recovery benchmarks. */
-    static final String MARKET = "BTC-USD";
+    /** The only market in the owner change, recovery and fault benchmarks. */
+    public static final String MARKET = "BTC-USD";
 
     private static final long CLIENT_TIMEOUT_NS = 30_000_000_000L;
     private static final int IN_FLIGHT_MAX = 1024;
@@ -74,7 +74,7 @@ final class PacedTrader
     }
 
     /** Returns the context for a client of one node, with timeouts long enough for an owner change. */
-    static BelayClient.Context context(final LocalCluster cluster, final String node)
+    public static BelayClient.Context context(final LocalCluster cluster, final String node)
     {
         return new BelayClient.Context()
             .aeronDirectoryName(cluster.directories().aeron().toString())

@@ -1,16 +1,12 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
-import java.time.Instant;
-import java.util.Locale;
 import java.util.Map;
 
 import io.belay.bench.floor.JournalReplay;
 import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.result.Load;
-import io.belay.bench.result.Measurement;
 import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Findings;
@@ -103,10 +99,10 @@ public final class RecoveryCommand extends Benchmark
         run.killStandby();
         addMetric("fill.rate", run.append(frames), "/s", "appended at W=1 while the standby was down");
         run.awaitSealed();
-        addTraffic(RecoveryGoals.DEGRADED, "no standby", run.trade(rate, () -> Thread.sleep(baselineMs())));
+        run.trade(rate, () -> Thread.sleep(baselineMs())).addTo(found, RecoveryGoals.DEGRADED, 1, "no standby");
         run.trade(rate, () -> replay(new JournalReplay(cluster)));
         final RecoveryRun.Rejoin[] back = new RecoveryRun.Rejoin[1];
-        addTraffic(RecoveryGoals.CATCHING_UP, "catch-up", run.trade(rate, () -> back[0] = run.restartStandby()));
+        run.trade(rate, () -> back[0] = run.restartStandby()).addTo(found, RecoveryGoals.CATCHING_UP, 1, "catch-up");
         addMetric(RecoveryGoals.CATCH_UP, back[0].entries() * NS_PER_SECOND / back[0].caughtUpNs(), "/s",
             "catch-up rate during live appends");
         addMetric("catch-up.join", (back[0].countedNs() - back[0].caughtUpNs()) / 1e6, "ms",
@@ -126,14 +122,6 @@ public final class RecoveryCommand extends Benchmark
             "replay of the same files during live appends, read and checksummed only");
         addMetric(RecoveryGoals.REPLAY_AERON, replay.toAeron(), "/s",
             "replay of the same files during live appends, over Aeron UDP");
-    }
-
-    private void addTraffic(final String system, final String condition, final RecoveryRun.Traffic addTraffic)
-    {
-        final Load load = new Load("open", 0, rate, 1, bytes, 1,
-            String.format(Locale.ROOT, "open loop, %,d/s, %s", rate, condition));
-        found.add(Measurement.of(system, load, 1, Instant.now().toString(), addTraffic.windowNs(), addTraffic.times()));
-        addMetric(system + ".pause", addTraffic.longestNs() / 1e6, "ms", "longest time without an acknowledgement, " + condition);
     }
 
     private void addMetric(final String name, final double value, final String unit, final String label)

@@ -1,25 +1,34 @@
 package io.belay.bench.change;
 
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.Load;
+import io.belay.bench.result.Measurement;
+import io.belay.bench.run.Findings;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import org.HdrHistogram.Histogram;
 
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
-
 /**
  * Runs one market on two nodes. The standby is killed, the owner runs at W=1 for a long time, and the standby then rejoins.
  */
-final class RecoveryRun
+public final class RecoveryRun
 {
+    /** The settings with which the owner continues at W=1 soon after it has lost the standby. */
+    public static final List<String> DEGRADE_SOON =
+        List.of("belay.market.standby.lost=DEGRADE", "belay.market.degrade.after=100ms");
+
     /** The warm-up before each measured load, in which its code is compiled and the timestamp upper bound is raised. */
     static final long WARM_UP_MS = 2_000;
 
@@ -33,17 +42,26 @@ final class RecoveryRun
     private final int bytes;
 
     /** The latencies of live appends in a measurement window, their longest gap, and the length of the window. */
-    record Traffic(Histogram times, long longestNs, long windowNs)
+    public record Traffic(int rate, int bytes, Histogram times, long longestNs, long windowNs)
     {
+        /** Adds the latencies, and the longest gap as the metric {@code SYSTEM.pause}. */
+        public void addTo(final Findings found, final String system, final int round, final String condition)
+        {
+            final Load load =
+                new Load("open", 0, rate, 1, bytes, 1, String.format(Locale.ROOT, "open loop, %,d/s, %s", rate, condition));
+            found.add(Measurement.of(system, load, round, Instant.now().toString(), windowNs, times));
+            found.figure(
+                system + ".pause", round, longestNs / 1e6, "ms", "longest time without an acknowledgement, " + condition);
+        }
     }
 
     /** A task that runs while appends continue. */
-    interface Work
+    public interface Work
     {
         void run() throws RunException, IOException, InterruptedException;
     }
 
-    RecoveryRun(final LocalCluster cluster, final int bytes)
+    public RecoveryRun(final LocalCluster cluster, final int bytes)
     {
         this.cluster = cluster;
         this.bytes = bytes;
@@ -51,9 +69,7 @@ final class RecoveryRun
 
     void start(final String profile, final List<String> nodeOptions) throws RunException, InterruptedException
     {
-        final List<String> lines = Stream.concat(
-            Stream.of("belay.market.standby.lost=DEGRADE", "belay.market.degrade.after=100ms"),
-            nodeOptions.stream()).toList();
+        final List<String> lines = Stream.concat(DEGRADE_SOON.stream(), nodeOptions.stream()).toList();
         cluster.prepare(profile, List.of(PacedTrader.MARKET), lines);
         cluster.start(OWNER);
         cluster.start(STANDBY);
@@ -61,14 +77,14 @@ final class RecoveryRun
     }
 
     /** Kills the standby and waits until the market is live at W=1. */
-    void killStandby() throws RunException, InterruptedException
+    public void killStandby() throws RunException, InterruptedException
     {
         cluster.kill(STANDBY);
         awaitLive(1);
     }
 
     /** Appends as fast as the owner accepts, and returns the rate in frames per second. */
-    double append(final long frames) throws RunException, InterruptedException
+    public double append(final long frames) throws RunException, InterruptedException
     {
         final long startNs = System.nanoTime();
         final PacedTrader trader = startTrader(UNLIMITED);
@@ -81,28 +97,50 @@ final class RecoveryRun
     }
 
     /** Appends at a fixed rate while a task runs. */
-    Traffic trade(final int rate, final Work work) throws RunException, IOException, InterruptedException
+    public Traffic trade(final int rate, final Work work) throws RunException, IOException, InterruptedException
     {
         final PacedTrader trader = startTrader(rate);
-        Thread.sleep(WARM_UP_MS);
-        trader.takeLongestNs();
-        trader.takeTimes();
-        final long startNs = System.nanoTime();
-        work.run();
-        final Traffic traffic =
-            new Traffic(trader.takeTimes(), trader.takeLongestNs(), System.nanoTime() - startNs);
-        stopTrader(trader);
+        try
+        {
+            Thread.sleep(WARM_UP_MS);
+            trader.takeLongestNs();
+            trader.takeTimes();
+            final long startNs = System.nanoTime();
+            work.run();
+            final Traffic traffic =
+                new Traffic(rate, bytes, trader.takeTimes(), trader.takeLongestNs(), System.nanoTime() - startNs);
+            stopTrader(trader);
 
-        return traffic;
+            return traffic;
+        }
+        finally
+        {
+            trader.stop();
+        }
+    }
+
+    /** Appends until a condition holds. Appends may fail meanwhile, as they do until the owner has dropped a lost standby. */
+    public void appendUntil(final int rate, final Until.Condition<RunException> condition)
+        throws RunException, InterruptedException
+    {
+        final PacedTrader trader = startTrader(rate);
+        try
+        {
+            cluster.await("the fault has no effect", CATCH_UP_POLL_INTERVAL_MS, TIMEOUT_NS, condition);
+        }
+        finally
+        {
+            trader.stop();
+        }
     }
 
     /** The entries that a restarted standby had missed, and the times from its start-up until it had them and until W=2. */
-    record Rejoin(long entries, long caughtUpNs, long countedNs)
+    public record Rejoin(long entries, long caughtUpNs, long countedNs)
     {
     }
 
     /** Restarts the standby and waits until the market is live at W=2. */
-    Rejoin restartStandby() throws RunException, InterruptedException
+    public Rejoin restartStandby() throws RunException, InterruptedException
     {
         final long missed = position(OWNER);
         cluster.start(STANDBY);
@@ -131,7 +169,7 @@ final class RecoveryRun
     }
 
     /** Waits until housekeeping has sealed every journal file except the current one, on both nodes. */
-    void awaitSealed() throws RunException, IOException, InterruptedException
+    public void awaitSealed() throws RunException, IOException, InterruptedException
     {
         cluster.await("journal files are still not sealed", POLL_INTERVAL_MS, TIMEOUT_NS, () ->
             unsealed(OWNER) <= 1 && unsealed(STANDBY) <= 1);

@@ -9,6 +9,7 @@ import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
 import io.belay.bench.compare.LinksCommand;
 import io.belay.bench.engine.EngineCommand;
+import io.belay.bench.faults.FaultsCommand;
 import io.belay.bench.files.FilesCommand;
 import io.belay.bench.kv.KvCommand;
 import io.belay.bench.redis.RedisCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
         CompareCommand.class,
         ChangesCommand.class,
         RecoveryCommand.class,
+        FaultsCommand.class,
         FanoutCommand.class,
         LinksCommand.class,
         FilesCommand.class,

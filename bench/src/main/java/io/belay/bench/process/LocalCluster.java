@@ -67,6 +67,7 @@ public final class LocalCluster implements AutoCloseable
     private final RunProcesses processes;
     private final ShutdownHook cleaner;
     private final Map<String, ChildProcess> running = new LinkedHashMap<>();
+    private final Map<String, List<String>> prefixes = new LinkedHashMap<>();
     private final Set<String> launched = new HashSet<>();
     private final Set<String> nodes = new HashSet<>();
     /** The machines whose directories are deleted on close, unless the journals are kept. */
@@ -103,6 +104,13 @@ public final class LocalCluster implements AutoCloseable
     public ClusterConfig config()
     {
         return config;
+    }
+
+    /** Starts a machine's node and media driver through another program, such as {@code nsenter}. */
+    public void prefixCommands(final String machine, final List<String> prefix)
+    {
+        prefixes.put(machine, prefix);
+        prefixes.put(driverName(machine), prefix);
     }
 
     /** Configures three coordinators: one inside each node, and {@link #COORDINATOR}. Call it before a node starts. */
@@ -281,8 +289,7 @@ public final class LocalCluster implements AutoCloseable
 
     private ChildProcess launch(final String name, final List<String> command, final boolean hasDriver) throws RunException
     {
-        final String logName = nextLogName(name);
-        running.put(name, hasDriver ? processes.startWithCleanup(logName, command) : processes.start(logName, command));
+        running.put(name, processes.startService(nextLogName(name), prefixes.getOrDefault(name, List.of()), command, hasDriver));
 
         return process(name);
     }

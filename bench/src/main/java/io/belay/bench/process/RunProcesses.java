@@ -80,10 +80,19 @@ public final class RunProcesses implements AutoCloseable
         return start(name, command, ChildMain.READY, IGNORE);
     }
 
-    /** Starts a process that has a media driver. If this process dies, the child deletes the run's shared memory directory. */
-    ChildProcess startWithCleanup(final String name, final List<String> command) throws RunException
+    /**
+     * Starts a service.
+     *
+     * @param prefix    a program with its arguments that executes the service's command line, or an empty list.
+     * @param hasDriver whether it has a media driver. If this process dies, it then deletes the run's shared memory directory.
+     */
+    ChildProcess startService(final String name, final List<String> prefix, final List<String> command, final boolean hasDriver)
+        throws RunException
     {
-        return startProcess(name, java.asChild(command, directories.shared()), ChildMain.READY, IGNORE);
+        final List<String> commandLine = new ArrayList<>(prefix);
+        commandLine.addAll(hasDriver ? java.asChild(command, directories.shared()) : java.asChild(command));
+
+        return startProcess(name, commandLine, ChildMain.READY, IGNORE);
     }
 
     /**
