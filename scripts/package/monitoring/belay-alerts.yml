@@ -265,6 +265,14 @@ groups:
         annotations:
           summary: "Coordinators that are unreachable or behind: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/coordinators-down.md#one-coordinator-is-down"
+      - alert: BelayTaskBlocked
+        expr: belay_task_blocked == 1
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The background task {{ $labels.task }} of {{ $labels.node }} is blocked; 'belay status' says why."
+          runbook: "/usr/share/doc/belay/manual/runbooks/task-blocked.md"
       - alert: BelayDiskFillsUp
         expr: |-
           belay_disk_free_bytes < 0.1 * belay_disk_size_bytes

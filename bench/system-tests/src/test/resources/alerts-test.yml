@@ -1256,6 +1256,17 @@ tests:
       - expr: count(ALERTS{alertname="BelayStateMachineSnapshotOld",alertstate="firing"})
         eval_time: 8m
         exp_samples: [{ value: 1 }]
+  - name: A background task is blocked briefly, and later another stays blocked
+    interval: 1m
+    input_series:
+      - { series: 'belay_task_blocked{job="belay",instance="a",node="alpha",task="sealing"}', values: 1x2 stale }
+      - { series: 'belay_task_blocked{job="belay",instance="a",node="alpha",task="retention"}', values: _x5 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayTaskBlocked",alertstate="firing"})
+        eval_time: 7m
+      - expr: count(ALERTS{alertname="BelayTaskBlocked",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ value: 1 }]
   - name: One Redis gateway restarts, and later another stays down
     interval: 15s
     input_series:

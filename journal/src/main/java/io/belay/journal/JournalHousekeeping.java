@@ -114,6 +114,24 @@ public final class JournalHousekeeping implements Agent
         return null != deleted;
     }
 
+    /** Returns why the next file cannot be preallocated, or null if that is not failing. Thread-safe. */
+    public String preallocationError()
+    {
+        return preparer.failureReason();
+    }
+
+    /** Returns why a finished file cannot be sealed, or null if that is not failing. Thread-safe. */
+    public String sealingError()
+    {
+        return sealingRetry.errorMessage();
+    }
+
+    /** Returns why an expired file cannot be deleted, or null if that is not failing. Thread-safe. */
+    public String retentionError()
+    {
+        return deletionRetry.errorMessage();
+    }
+
     /** Returns the reason why sealing or retention is blocked, or null if neither is. Thread-safe. */
     String blockedReason()
     {

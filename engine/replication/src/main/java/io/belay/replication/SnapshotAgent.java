@@ -164,6 +164,18 @@ public final class SnapshotAgent implements Agent
         inbound = stream;
     }
 
+    /** Returns the first journal sequence that a market's snapshot needs, or {@link Long#MAX_VALUE}. Thread-safe. */
+    public long retainedFrom(final long marketId)
+    {
+        return retentionGuard.retainedFrom(marketId);
+    }
+
+    /** Returns why a snapshot cannot be copied from the other replica, or null if none is failing. Thread-safe. */
+    public String replicationError()
+    {
+        return replicator.error();
+    }
+
     void ceilingRenewalTimer(final CeilingRenewalTimer timer)
     {
         ceilingRenewalTimer = timer;

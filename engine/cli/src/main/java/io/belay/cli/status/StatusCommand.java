@@ -1,13 +1,5 @@
 package io.belay.cli.status;
 
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.Callable;
-
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.journal.output.Format;
@@ -15,6 +7,7 @@ import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketBackup;
 import io.belay.node.NodeConfig;
+import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
@@ -27,6 +20,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
 
 /**
  * The {@code belay status} command, which reads a node's counters from shared memory without involving the node.
@@ -42,7 +43,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
         "0:the node and its markets are healthy",
         "1:a market is not live, follows no owner or has fewer replicas than configured; a backup is not OK; the disk is " +
-            "full; a coordinator is unavailable; or the node is starting or stalled",
+            "full; a background task is blocked; a coordinator is unavailable; or the node is starting or stalled",
         "2:invalid command line or configuration",
         "4:the node or its media driver is not running, or no node has run in the directory",
         "6:the node has no such market, or permission denied",
@@ -280,7 +281,7 @@ public final class StatusCommand implements Callable<Integer>
         }
 
         return !status.isStalled() && !status.isJournalWaiting() && !status.coordinators().isSilent() &&
-            status.coordinators().away().isEmpty() &&
+            status.coordinators().away().isEmpty() && 0 == status.value(NodeField.BLOCKED_TASKS) &&
             markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks()) ?
             ExitCodes.OK : ExitCodes.NEGATIVE;
     }

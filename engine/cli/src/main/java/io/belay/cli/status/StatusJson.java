@@ -1,19 +1,21 @@
 package io.belay.cli.status;
 
-import java.util.List;
-import java.util.Locale;
-
+import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketField;
 import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.SeenCoordinators;
+import io.belay.node.internal.TaskProblem;
 import io.belay.node.runtime.BatchStorage;
 import io.belay.node.status.LinkStatus;
 import io.belay.node.status.ObservedReplica;
 import io.belay.support.text.JsonLine;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
+
+import java.util.List;
+import java.util.Locale;
 
 /**
  * Formats a node's status as one JSON object on one line. Unknown rates are written as null.
@@ -56,6 +58,7 @@ public final class StatusJson
         json.line.objects("errors", status.errors(), json::error);
         json.line.objects("readers", status.readers(), (reader) -> reader(json.line, reader));
         ObservedReplica.writeAll(replicas, json.line);
+        TaskProblem.writeAll(NodeTasks.of(status), json.line);
 
         return json.line.take();
     }

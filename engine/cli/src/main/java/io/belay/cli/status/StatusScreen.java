@@ -1,5 +1,16 @@
 package io.belay.cli.status;
 
+import io.belay.cli.common.CompactNumbers;
+import io.belay.cli.watch.BackupProblem;
+import io.belay.cli.watch.NodeTasks;
+import io.belay.node.MarketBackup;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.status.LinkStatus;
+import io.belay.node.status.ObservedReplica;
+import io.belay.support.text.TerminalText;
+import io.belay.support.text.TextTable;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,16 +21,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.belay.cli.common.CompactNumbers;
-import io.belay.cli.watch.BackupProblem;
-import io.belay.node.MarketBackup;
-import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeStatus;
-import io.belay.node.status.LinkStatus;
-import io.belay.node.status.ObservedReplica;
-import io.belay.support.text.TerminalText;
-import io.belay.support.text.TextTable;
 
 /**
  * Renders one update of {@code belay status --watch}, with abbreviated numbers, within a given number of columns and rows.
@@ -75,6 +76,7 @@ final class StatusScreen
         final StatusScreen screen = new StatusScreen(status, rates, columns, rows);
         screen.node();
         screen.metrics();
+        NodeTasks.of(status).forEach((task) -> screen.line(StatusText.oneLine(task.message())));
         screen.failoverCandidates(markets);
         screen.backups(status.backups().select(markets));
         final List<String> replicaLines = ReplicaTable.screenLines(replicas);

@@ -1,20 +1,9 @@
 package io.belay.cli.status;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.watch.BackupProblem;
+import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
 import io.belay.node.MayGoAlone;
@@ -30,6 +19,18 @@ import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
 import io.belay.wire.Epoch;
 import org.agrona.SystemUtil;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Formats a node's status as human-readable text, with numbers in full. Used when {@code --watch} is not given.
@@ -117,6 +118,7 @@ public final class StatusText
             out.println(coordinators(status.coordinators()));
         }
 
+        NodeTasks.of(status).forEach((task) -> out.println(oneLine(task.message())));
         markets(status, markets, width, out);
         backups(status.backups().select(markets), width, out);
         readers(status, width, out);

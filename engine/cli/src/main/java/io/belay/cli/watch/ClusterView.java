@@ -1,5 +1,13 @@
 package io.belay.cli.watch;
 
+import io.belay.node.MarketBackup;
+import io.belay.node.MarketField;
+import io.belay.node.MetricDefinition;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.internal.TaskProblem;
+import io.belay.support.text.JsonLine;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,13 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-
-import io.belay.node.MarketBackup;
-import io.belay.node.MarketField;
-import io.belay.node.MetricDefinition;
-import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeStatus;
-import io.belay.support.text.JsonLine;
 
 /**
  * The state of a whole cluster at one point in time, including the nodes and coordinators that did not respond.
@@ -87,6 +88,8 @@ public record ClusterView(
         parts.add(coordinators.isEmpty() || hasLeader(coordinators) ? ClusterHealth.WELL : ClusterHealth.DOWN);
         parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::isParticipating) ?
             ClusterHealth.WELL : ClusterHealth.AT_RISK);
+        parts.add(nodes.stream().flatMap(NodeView::blockedTasks).findAny().isEmpty() ?
+            ClusterHealth.WELL : ClusterHealth.AT_RISK);
         parts.add(backups.values().stream().allMatch(MarketBackup::isOk) ? ClusterHealth.WELL : ClusterHealth.AT_RISK);
 
         return Collections.max(parts);
@@ -113,6 +116,8 @@ public record ClusterView(
         coordinators.stream().filter((each) -> !each.isParticipating())
             .forEach((each) -> reasons.add("coordinator " + each.name + ": " +
                 ("BEHIND".equals(each.state) ? "running, but not following the leader" : "unreachable")));
+        nodes.forEach((node) ->
+            node.blockedTasks().forEach((task) -> reasons.add("node " + node.name() + ": " + task.message())));
         reasons.addAll(BackupProblem.messages(backups));
 
         return reasons;
@@ -160,6 +165,7 @@ public record ClusterView(
             }
 
             ReportedReplicas.write(node.report().replicas(), line);
+            TaskProblem.writeAll(node.report().tasks(), line);
         }
     }
 

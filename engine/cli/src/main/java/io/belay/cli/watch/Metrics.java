@@ -1,5 +1,14 @@
 package io.belay.cli.watch;
 
+import io.belay.node.MarketField;
+import io.belay.node.MetricDefinition;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.internal.TaskProblem;
+import io.belay.node.status.NodeTotals;
+import io.belay.node.status.ProductVersion;
+import io.belay.sbe.client.RefusalCode;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -11,14 +20,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-
-import io.belay.node.MarketField;
-import io.belay.node.MetricDefinition;
-import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeStatus;
-import io.belay.node.status.NodeTotals;
-import io.belay.node.status.ProductVersion;
-import io.belay.sbe.client.RefusalCode;
 
 /**
  * Exports the metrics of a machine's nodes in Prometheus format. Each numeric or boolean {@link MetricDefinition} becomes a
@@ -102,6 +103,7 @@ public final class Metrics
         metrics.versions();
         expected.write(running, metrics.out);
         metrics.nodes();
+        metrics.tasks();
         metrics.totals();
         metrics.markets();
         metrics.readers();
@@ -173,6 +175,17 @@ public final class Metrics
     private static String shortened(final String text)
     {
         return text.substring(0, Math.min(text.length(), ERROR_LENGTH_MAX));
+    }
+
+    private void tasks()
+    {
+        out.begin("belay_task_blocked", "gauge",
+            "1 if the background task is blocked; tasks other than sealing and retention are listed only then");
+        for (final Labelled<NodeStatus> node : nodes)
+        {
+            NodeTasks.of(node.source).stream().filter(TaskProblem::isBlocked).map(TaskProblem::task).distinct()
+                .forEach((task) -> out.sample(node.and("task", task, task).labels, 1));
+        }
     }
 
     private void totals()

@@ -1,10 +1,12 @@
 package io.belay.cli.watch;
 
-import java.util.List;
-
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
+import io.belay.node.internal.TaskProblem;
 import io.belay.node.runtime.NodeReport;
+
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The state of one configured node.
@@ -51,6 +53,11 @@ public record NodeView(String name, String endpoint, NodeReport report, boolean 
     List<NodeStatus.Market> markets()
     {
         return null == report || report.isStalled() || 0 == report.value(NodeField.STARTED) ? List.of() : report.markets();
+    }
+
+    Stream<TaskProblem> blockedTasks()
+    {
+        return null == report ? Stream.empty() : report.tasks().stream().filter(TaskProblem::isBlocked);
     }
 
     public long ownedCount()

@@ -80,13 +80,15 @@ function clusterOf(statuses) {
   }
   const verdicts = [...nodes.map((node) => node.state === 'UP' ? 'well' : 'down'), ...[...markets.values()].map((m) => m.verdict)];
   const badBackups = [...markets.values()].filter((market) => market.backup && market.backup.state !== 'OK').length;
-  if (badBackups) {
+  const blockedTasks = nodes.flatMap((node) => (node.tasks ?? []).filter((task) => task.state === 'BLOCKED')
+    .map((task) => `node ${node.node}: task ${task.task} BLOCKED: ${task.reason}`));
+  if (badBackups || blockedTasks.length) {
     verdicts.push('at-risk');
   }
   return {
     verdict: ['down', 'at-risk', 'well'].find((verdict) => verdicts.includes(verdict)) ?? 'down',
     reasons: [nodes.length ? 'Based only on the status of ' + nodes.map((node) => node.node).join(' and ') + '.' : 'No node was found.',
-      ...badBackups ? [`Markets whose backup is not OK: ${badBackups}.`] : []],
+      ...badBackups ? [`Markets whose backup is not OK: ${badBackups}.`] : [], ...blockedTasks],
     nodes, coordinators: [], markets: [...markets.values()],
   };
 }

@@ -40,7 +40,7 @@ public final class NodeEventLog
     private final AtomicReference<CountDownLatch> waiter = new AtomicReference<>();
     private volatile Thread writer;
     private volatile String failure;
-    private boolean isWriteFailing;
+    private volatile String writeError;
 
     public NodeEventLog(final NodeConfig config, final PrintStream err)
     {
@@ -191,6 +191,12 @@ public final class NodeEventLog
         write();
     }
 
+    /** Returns why events cannot be written, or null if they can. */
+    String writeError()
+    {
+        return writeError;
+    }
+
     /** Writes the queued events. Only one thread at a time may call this. */
     void write()
     {
@@ -219,18 +225,16 @@ public final class NodeEventLog
             {
                 file.append(pending);
                 pending.clear();
-                isWriteFailing = false;
+                writeError = null;
             }
         }
         catch (final IOException ex)
         {
-            if (!isWriteFailing)
+            if (null == writeError)
             {
-                err.println("belay: WARNING the event log cannot be written, so events are buffered in memory: " +
-                    ex.getMessage());
+                writeError = "the event log cannot be written, so events are buffered in memory: " + ex.getMessage();
+                err.println("belay: WARNING " + writeError);
             }
-
-            isWriteFailing = true;
         }
     }
 }

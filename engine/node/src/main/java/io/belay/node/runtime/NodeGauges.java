@@ -1,16 +1,11 @@
 package io.belay.node.runtime;
 
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
-
 import io.aeron.Counter;
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.Journal;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.internal.TaskProblem;
 import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeTotals;
@@ -22,6 +17,13 @@ import io.belay.replication.JournalFrameSink;
 import io.belay.replication.OwnerAgent;
 import io.belay.sbe.client.RefusalCode;
 import org.agrona.CloseHelper;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /**
  * Updates the node's Aeron counters. Each counter is written by the thread of the agent that it describes.
@@ -139,6 +141,13 @@ public final class NodeGauges implements AutoCloseable
         {
             link.publish(setter, second.isOver());
         }
+    }
+
+    /** Called on the thread of the task monitor. */
+    void tasks(final List<TaskProblem> problems, final long expiredBytes)
+    {
+        set(NodeField.BLOCKED_TASKS, problems.isEmpty() ? 0 : problems.stream().filter(TaskProblem::isBlocked).count());
+        set(NodeField.JOURNAL_EXPIRED_BYTES, expiredBytes);
     }
 
     /** Called on the thread of the coordinator client. */

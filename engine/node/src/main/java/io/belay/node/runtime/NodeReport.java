@@ -1,20 +1,21 @@
 package io.belay.node.runtime;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import io.belay.node.MarketTable;
+import io.belay.node.NodeBackups;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.internal.TaskProblem;
+import io.belay.node.status.ColdTierFile;
+import io.belay.node.status.NodeMarkFile;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-import io.belay.node.MarketTable;
-import io.belay.node.NodeBackups;
-import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeStatus;
-import io.belay.node.status.ColdTierFile;
-import io.belay.node.status.NodeMarkFile;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The status that a node sends to a remote client on request. It consists of: int64 start time in ms, int64
@@ -24,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The counter with the code -1 gives the offset of a section after the table: int64 Unix time of the node in ms, int32 code of a
  * {@link ColdTierFile.Kind}, and the int32 length and UTF-8 bytes of that file's text. Releases up to 4599dc31 neither send nor
  * read this section, nor the one at the offset in counter -2: the int32 length and UTF-8 bytes of a JSON object that lists the
- * replicas of state machines.
+ * replicas of state machines. Counter -3 locates a string with the {@link TaskProblem}s in the same way, since 0.4.0.
  *
  * @param startMs  the start time of the node, in milliseconds since the Unix epoch.
  * @param silentMs see {@link NodeStatus#silentMs}.
@@ -32,6 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param markets  the markets, sorted by name.
  * @param backups  the status of the markets' backups.
  * @param replicas the unparsed JSON object that lists the replicas of state machines.
+ * @param tasks    the problems of the background tasks.
  */
 public record NodeReport(
     long startMs,
@@ -39,7 +41,8 @@ public record NodeReport(
     Map<NodeField, Long> values,
     List<NodeStatus.Market> markets,
     NodeBackups backups,
-    String replicas)
+    String replicas,
+    List<TaskProblem> tasks)
 {
     /** The stream for requests, at the node's endpoint. The protocol is the same as for a coordinator's status. */
     public static final int REQUEST_STREAM_ID = 1007;
@@ -54,6 +57,8 @@ public record NodeReport(
     private static final NodeField[] FIELDS = NodeField.values();
     private static final int COLD_TIER_CODE = -1;
     private static final int REPLICAS_CODE = -2;
+    private static final int TASKS_CODE = -3;
+    private static final int SECTIONS = 3;
     private static final String NO_REPLICAS = "{}";
     private static final int KIND_OFFSET = Long.BYTES;
     private static final int TEXT_OFFSET = KIND_OFFSET + Integer.BYTES;
@@ -69,6 +74,18 @@ public record NodeReport(
         this(startMs, silentMs, values, markets, backups, NO_REPLICAS);
     }
 
+    /** Creates the report of a node whose background tasks have no problems. */
+    public NodeReport(
+        final long startMs,
+        final long silentMs,
+        final Map<NodeField, Long> values,
+        final List<NodeStatus.Market> markets,
+        final NodeBackups backups,
+        final String replicas)
+    {
+        this(startMs, silentMs, values, markets, backups, replicas, List.of());
+    }
+
     /** Encodes a report at offset 0 of the target, and returns its length in bytes. */
     static int encode(
         final MutableDirectBuffer target,
@@ -76,11 +93,12 @@ public record NodeReport(
         final NodeGauges gauges,
         final MarketTable table,
         final ColdTierFile coldTier,
-        final String replicas)
+        final String replicas,
+        final List<TaskProblem> tasks)
     {
         target.putLong(0, mark.startMs(), LITTLE_ENDIAN);
         target.putLong(Long.BYTES, mark.silentMs(), LITTLE_ENDIAN);
-        target.putInt(COUNT_OFFSET, FIELDS.length + 2, LITTLE_ENDIAN);
+        target.putInt(COUNT_OFFSET, FIELDS.length + SECTIONS, LITTLE_ENDIAN);
         int offset = FIELDS_OFFSET;
         for (final NodeField field : FIELDS)
         {
@@ -89,7 +107,7 @@ public record NodeReport(
             offset += FIELD_LENGTH;
         }
 
-        final int tableEnd = offset + 2 * FIELD_LENGTH + table.copyTo(target, offset + 2 * FIELD_LENGTH);
+        final int tableEnd = offset + SECTIONS * FIELD_LENGTH + table.copyTo(target, offset + SECTIONS * FIELD_LENGTH);
         target.putInt(offset, COLD_TIER_CODE, LITTLE_ENDIAN);
         target.putLong(offset + Integer.BYTES, tableEnd, LITTLE_ENDIAN);
         target.putLong(tableEnd, System.currentTimeMillis(), LITTLE_ENDIAN);
@@ -99,7 +117,11 @@ public record NodeReport(
         target.putInt(offset + FIELD_LENGTH, REPLICAS_CODE, LITTLE_ENDIAN);
         target.putLong(offset + FIELD_LENGTH + Integer.BYTES, coldTierEnd, LITTLE_ENDIAN);
 
-        return coldTierEnd + target.putStringUtf8(coldTierEnd, replicas, LITTLE_ENDIAN);
+        final int replicasEnd = coldTierEnd + target.putStringUtf8(coldTierEnd, replicas, LITTLE_ENDIAN);
+        target.putInt(offset + 2 * FIELD_LENGTH, TASKS_CODE, LITTLE_ENDIAN);
+        target.putLong(offset + 2 * FIELD_LENGTH + Integer.BYTES, replicasEnd, LITTLE_ENDIAN);
+
+        return replicasEnd + target.putStringUtf8(replicasEnd, TaskProblem.format(tasks), LITTLE_ENDIAN);
     }
 
     /**
@@ -118,6 +140,7 @@ public record NodeReport(
             int offset = FIELDS_OFFSET;
             int coldTierOffset = 0;
             int replicasOffset = 0;
+            String tasks = "";
             for (int left = buffer.getInt(COUNT_OFFSET, LITTLE_ENDIAN); left > 0; left--, offset += FIELD_LENGTH)
             {
                 final int code = buffer.getInt(offset, LITTLE_ENDIAN);
@@ -135,13 +158,18 @@ public record NodeReport(
                 {
                     replicasOffset = (int)value;
                 }
+                else if (TASKS_CODE == code)
+                {
+                    tasks = buffer.getStringUtf8((int)value, LITTLE_ENDIAN);
+                }
             }
 
             final List<NodeStatus.Market> markets = MarketTable.decode(Arrays.copyOfRange(bytes, offset, length)).markets();
 
             return new NodeReport(buffer.getLong(0, LITTLE_ENDIAN), buffer.getLong(Long.BYTES, LITTLE_ENDIAN), values, markets,
                 0 == coldTierOffset ? NodeBackups.NONE : decodeBackups(buffer, coldTierOffset, values, markets),
-                0 == replicasOffset ? NO_REPLICAS : buffer.getStringUtf8(replicasOffset, LITTLE_ENDIAN));
+                0 == replicasOffset ? NO_REPLICAS : buffer.getStringUtf8(replicasOffset, LITTLE_ENDIAN),
+                TaskProblem.parse(tasks, values.getOrDefault(NodeField.BLOCKED_TASKS, 0L)));
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException | NegativeArraySizeException ex)
         {

@@ -1,17 +1,5 @@
 package io.belay.node.runtime;
 
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.FileReporter;
@@ -28,6 +16,7 @@ import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeScheduling;
+import io.belay.node.internal.TaskFile;
 import io.belay.node.operators.CommandRegistry;
 import io.belay.node.operators.OperatorSocket;
 import io.belay.node.status.AgentHeartbeats;
@@ -74,6 +63,19 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
 /**
  * Creates a node's agents, connects them to their streams and gauges, and starts their threads.
  */
@@ -112,6 +114,8 @@ public final class NodeWiring implements AutoCloseable
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final List<Agent> readerAgents = new ArrayList<>();
     private FileReporter files;
+    private TaskMonitor tasks;
+    private ReaderRetentionAgent readerRetention;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
 
@@ -224,6 +228,7 @@ public final class NodeWiring implements AutoCloseable
         final NodeEventLog eventLog)
     {
         connect();
+        wireTasks(gauges, eventLog);
         ownerGauges.add(() ->
         {
             ownerSecond.update();
@@ -272,13 +277,39 @@ public final class NodeWiring implements AutoCloseable
             new ReplicaListCache(Path.of(aeronStreams.directoryName()), config.self().name(), nanoClock);
         final CommandRegistry commands = wireCommands(eventLog);
         startAll(new NodeReportAgent(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
-            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get(), replicas.json())), eventLog);
+            (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get(), replicas.json(), tasks.problems())),
+            eventLog);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
             this::warn));
         publishClientAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
+    }
+
+    private void wireTasks(final NodeGauges gauges, final NodeEventLog eventLog)
+    {
+        final TaskFile file = new TaskFile(aeronStreams.directoryName(), config.self().name(), instance);
+        tasks = new TaskMonitor(nanoClock, (problems) ->
+        {
+            file.publish(problems);
+            gauges.tasks(problems, journal.heldBytes(1));
+        }, errors::note);
+        tasks.watch("preallocation", journal.housekeeping()::preallocationError);
+        tasks.watch(new SealingProbe(journal, config.journal()));
+        tasks.watch(new RetentionProbe(
+            journal, config.journal(), this::retentionHolds, config.journal().directory().toFile()::getUsableSpace));
+        tasks.watch("snapshot-replication", replication.snapshots()::replicationError);
+        tasks.watch("event-log", eventLog::writeError);
+    }
+
+    private List<RetentionProbe.Hold> retentionHolds()
+    {
+        final Stream<RetentionProbe.Hold> markets = roles.stream().map(MarketRoles::effective).map((market) ->
+            new RetentionProbe.Hold("market " + market.name(), replication.snapshots().retainedFrom(market.marketId()),
+                "store a newer snapshot of it"));
+
+        return Stream.concat(markets, null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
     }
 
     private CommandRegistry wireCommands(final NodeEventLog eventLog)
@@ -428,15 +459,17 @@ public final class NodeWiring implements AutoCloseable
     {
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(ownerWithGroupCommit(), nanoClock, ownerGauges);
-        final Agent snapshots = snapshotsAndReaders();
+        final Agent snapshots = tasks.watchThread("snapshots", snapshotsAndReaders());
         final AgentThreads threads = new AgentThreads(failures::onAgentError);
         failures.watch(threads);
         closeables.push(threads);
         // A command unparks this thread.
-        threads.start(new EventLogAgent(eventLog), new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
+        threads.start(tasks.watchThread("event-log", new EventLogAgent(eventLog)),
+            new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
         threads.start(reports, reports.idleStrategy());
-        threads.start(journal.housekeeping(), new HousekeepingIdleStrategy());
+        threads.start(tasks.watchThread("housekeeping", journal.housekeeping()), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
+        threads.start(tasks, new SleepingIdleStrategy(TaskMonitor.INTERVAL_NS));
         if (null != arbiter)
         {
             threads.start(arbiter, arbiterIdle);
@@ -478,9 +511,10 @@ public final class NodeWiring implements AutoCloseable
         if (0 != config.readersKeepBytes())
         {
             final String directory = aeronStreams.aeron().context().aeronDirectoryName();
-            agents.add(new ReaderRetentionAgent(
+            readerRetention = new ReaderRetentionAgent(
                 Path.of(directory), new ReaderRetentionFile(directory, config.self().id(), instance),
-                Set.copyOf(marketGauges.keySet()), journal, config, nanoClock, errors::note));
+                Set.copyOf(marketGauges.keySet()), journal, config, nanoClock, errors::note);
+            agents.add(readerRetention);
         }
 
         return new CompositeAgent(agents)

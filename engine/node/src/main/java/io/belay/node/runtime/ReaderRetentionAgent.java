@@ -1,15 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-
 import io.belay.fanout.ObservedReader;
 import io.belay.files.FilesConfig;
 import io.belay.journal.ChronicleJournal;
@@ -19,6 +9,18 @@ import io.belay.node.NodeConfig;
 import io.belay.node.status.ReaderRetentionFile;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Prevents retention from deleting journal files that named readers still need, up to {@code belay.readers.keep.bytes}. Reads the
@@ -43,6 +45,7 @@ final class ReaderRetentionAgent implements Agent
     private final long startNs;
     private Set<String> unreadable = Set.of();
     private long checkedNs;
+    private volatile Map<String, Long> neededSequences = Map.of();
 
     /**
      * Creates the agent, which retains all files up to the limit until its first check.
@@ -94,6 +97,7 @@ final class ReaderRetentionAgent implements Agent
     private void check(final boolean mayReconnect)
     {
         final TreeMap<String, Long> keptBytes = new TreeMap<>();
+        final Map<String, Long> sequences = new TreeMap<>();
         long from = mayReconnect ? 1 : Long.MAX_VALUE;
         try
         {
@@ -106,24 +110,34 @@ final class ReaderRetentionAgent implements Agent
                 {
                     final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
                     from = Math.min(from, needed);
-                    keptBytes.put(reader.name(), journal.heldBytes(needed));
+                    sequences.put(reader.name(), needed);
                 }
             }
 
-            if (hasColdTier && !keptBytes.containsKey(coldReader))
+            if (hasColdTier && !sequences.containsKey(coldReader))
             {
                 // The uploader has not read since the driver started, so nothing is known to be in the cold tier.
                 from = 1;
-                keptBytes.put(coldReader, journal.heldBytes(from));
+                sequences.put(coldReader, from);
             }
 
             holder.holdFrom(from);
+            neededSequences = sequences;
+            sequences.forEach((name, sequence) -> keptBytes.put(name, journal.heldBytes(sequence)));
             retentionFile.publish(keptBytes);
         }
         catch (final IOException ignore)
         {
             // The driver and its directory are gone, which the node will detect. Until then the same files are retained.
         }
+    }
+
+    /** Returns what each named reader needs. Thread-safe. */
+    Stream<RetentionProbe.Hold> holds()
+    {
+        return neededSequences.entrySet().stream().map((reader) -> new RetentionProbe.Hold(
+            "reader " + reader.getKey(), reader.getValue(), coldReader.equals(reader.getKey()) ?
+            "check that 'belay files run' uploads them" : "let it catch up, or remove it with 'belay readers forget'"));
     }
 
     private void reportUnreadable(final List<ObservedReader> readers)

@@ -1,17 +1,14 @@
 package io.belay.node.status;
 
+import io.belay.node.internal.InstanceFile;
+
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-
-import io.belay.wake.SharedAccess;
 
 /**
  * A text file in the media driver's directory through which {@code belay status} learns how much journal data a node retains for
@@ -20,14 +17,12 @@ import io.belay.wake.SharedAccess;
  */
 public final class ReaderRetentionFile
 {
-    private final Path file;
-    private final long instance;
+    private final InstanceFile file;
     private Map<String, Long> last;
 
     public ReaderRetentionFile(final String aeronDirectory, final long nodeId, final long instance)
     {
-        file = Path.of(aeronDirectory, "belay-node-" + nodeId + ".kept");
-        this.instance = instance;
+        file = new InstanceFile(Path.of(aeronDirectory, "belay-node-" + nodeId + ".kept"), instance);
     }
 
     public void publish(final Map<String, Long> bytesByReader) throws IOException
@@ -37,13 +32,10 @@ public final class ReaderRetentionFile
             return;
         }
 
-        final StringBuilder text = new StringBuilder().append(instance).append('\n');
+        final StringBuilder text = new StringBuilder();
         bytesByReader.forEach((name, bytes) ->
             text.append(bytes).append(' ').append(URLEncoder.encode(name, StandardCharsets.UTF_8)).append('\n'));
-        final Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(next, text);
-        SharedAccess.grant(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        file.write(text.toString());
         last = Map.copyOf(bytesByReader);
     }
 
@@ -56,14 +48,10 @@ public final class ReaderRetentionFile
         final Map<String, Long> kept = new HashMap<>();
         try
         {
-            final List<String> lines = Files.readAllLines(file);
-            if (!lines.isEmpty() && lines.get(0).equals(Long.toString(instance)))
+            for (final String line : file.read().lines().toList())
             {
-                for (final String line : lines.subList(1, lines.size()))
-                {
-                    final String[] fields = line.split(" ", 2);
-                    kept.put(URLDecoder.decode(fields[1], StandardCharsets.UTF_8), Long.parseLong(fields[0]));
-                }
+                final String[] fields = line.split(" ", 2);
+                kept.put(URLDecoder.decode(fields[1], StandardCharsets.UTF_8), Long.parseLong(fields[0]));
             }
         }
         catch (final IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException ex)

@@ -50,6 +50,8 @@ public final class SnapshotReplicator
         int failureCount;
         long retryNs;
         String error = "";
+        long heartbeatCount;
+        volatile String lastingError;
 
         MarketDownload(final MarketDefinition market, final SharedMarketStates.SharedState sharedState)
         {
@@ -77,6 +79,21 @@ public final class SnapshotReplicator
     public void add(final MarketDefinition market)
     {
         downloads.add(new MarketDownload(market, sharedStates.get(market.marketId())));
+    }
+
+    /** Returns the error of a download that keeps failing, or null. Thread-safe once all markets have been added. */
+    public String error()
+    {
+        for (int i = 0; i < downloads.size(); i++)
+        {
+            final String error = downloads.get(i).lastingError;
+            if (null != error)
+            {
+                return error;
+            }
+        }
+
+        return null;
     }
 
     public int doWork(final long nowNs)
@@ -129,6 +146,7 @@ public final class SnapshotReplicator
         isForJournal = forJournal;
         if (0 == source)
         {
+            current.lastingError = null;
             current = null;
         }
         else
@@ -207,6 +225,12 @@ public final class SnapshotReplicator
             errorHandler.onError(new ReplicationException("market " + download.market.name() + ": " + download.error, null));
         }
 
+        // A released standby needs no snapshot, and the market's state already shows a peer that is down.
+        final long heartbeatCount = download.sharedState.heartbeatCount();
+        final boolean isFollowing = nodeId != download.sharedState.followedNodeId() && heartbeatCount != download.heartbeatCount;
+        download.heartbeatCount = heartbeatCount;
+        download.lastingError = download.failureCount >= FAILURES_BEFORE_REPORT && (isFollowing || null != receiver.offer()) ?
+            "market " + download.market.name() + ": " + download.error : null;
         download.error = "";
     }
 }

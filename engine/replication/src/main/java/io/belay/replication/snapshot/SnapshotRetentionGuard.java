@@ -18,6 +18,7 @@ public final class SnapshotRetentionGuard
     private final LongConsumer retainFrom;
     private final Long2LongHashMap stored = new Long2LongHashMap(NONE);
     private final Long2LongHashMap inProgress = new Long2LongHashMap(NONE);
+    private final Long2LongHashMap sequences = new Long2LongHashMap(Long.MAX_VALUE);
     private long nextNs;
 
     /**
@@ -80,20 +81,27 @@ public final class SnapshotRetentionGuard
         }
     }
 
-    private void publishLimit()
+    /** Returns the first journal sequence that is retained for a market, or {@link Long#MAX_VALUE}. Thread-safe. */
+    public synchronized long retainedFrom(final long marketId)
     {
-        retainFrom.accept(Math.min(first(stored), first(inProgress)));
+        return sequences.get(marketId);
     }
 
-    private long first(final Long2LongHashMap positions)
+    private synchronized void publishLimit()
     {
-        long first = Long.MAX_VALUE;
+        sequences.clear();
+        retain(stored);
+        retain(inProgress);
+        retainFrom.accept(sequences.minValue());
+    }
+
+    private void retain(final Long2LongHashMap positions)
+    {
         for (final Long2LongHashMap.EntryIterator i = positions.entrySet().iterator(); i.hasNext();)
         {
             i.next();
-            first = Math.min(first, journal.sequenceNotAfter(i.getLongKey(), i.getLongValue()));
+            final long marketId = i.getLongKey();
+            sequences.put(marketId, Math.min(sequences.get(marketId), journal.sequenceNotAfter(marketId, i.getLongValue())));
         }
-
-        return first;
     }
 }

@@ -1,15 +1,5 @@
 package io.belay.replication.snapshot;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Sha256;
@@ -29,6 +19,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** When a node requests a snapshot from the other replica, and how it handles each response. */
 class SnapshotReplicatorTest
@@ -147,6 +148,7 @@ class SnapshotReplicatorTest
         }
 
         assertTrue(errors.get(0).getMessage().contains("store a snapshot"), errors::toString);
+        assertNull(replicator.error(), "without heartbeats, this node is not a standby");
     }
 
     @Test
@@ -164,6 +166,14 @@ class SnapshotReplicatorTest
         }
 
         assertTrue(errors.get(0).getMessage().contains("BTC-USD: not enough free space for snapshot"), errors::toString);
+        assertTrue(replicator.error().contains("BTC-USD: not enough free space"), replicator::error);
+
+        awaitRequest(41);
+        answer(ResponseCode.OK);
+        awaitRequest(1);
+        answer(ResponseCode.OK);
+        pass(2);
+        assertNull(replicator.error());
     }
 
     @Test
