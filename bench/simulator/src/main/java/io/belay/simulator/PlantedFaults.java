@@ -453,7 +453,7 @@ final class PlantedFaults
         fault("delete-what-comes-behind-a-snapshot",
             "S1: retention keeps the entries after the newest snapshot", Mix.SNAPSHOTS, 1,
             edit("SnapshotRetentionGuard",
-                "retainFrom.accept(Math.min(first(stored), first(inProgress)));",
+                "retainFrom.accept(sequences.minValue());",
                 "retainFrom.accept(Long.MAX_VALUE);")),
         fault("look-at-frames-alone-when-entries-are-retired",
             "S1: a replica that lacks a deleted epoch start is restored from a snapshot", Mix.SNAPSHOTS, 1,

@@ -183,8 +183,9 @@ public final class Metrics
             "1 if the background task is blocked; tasks other than sealing and retention are listed only then");
         for (final Labelled<NodeStatus> node : nodes)
         {
-            NodeTasks.of(node.source).stream().filter(TaskProblem::isBlocked).map(TaskProblem::task).distinct()
-                .forEach((task) -> out.sample(node.and("task", task, task).labels, 1));
+            final Map<String, Integer> blocked = new TreeMap<>(Map.of("sealing", 0, "retention", 0));
+            NodeTasks.of(node.source).stream().filter(TaskProblem::isBlocked).forEach((each) -> blocked.put(each.task(), 1));
+            blocked.forEach((task, value) -> out.sample(node.and("task", task, task).labels, value));
         }
     }
 
