@@ -24,8 +24,8 @@ data:
     belay.node.node-1.id=2
     belay.node.node-1.endpoint=node-1.node.belay.svc.cluster.local:20123
     belay.node.node-1.clients=node-1.node.belay.svc.cluster.local:20125
-    # The minimum MTU. Pod networks often use tunnels, which would fragment longer datagrams.
-    belay.wal.mtu=1408
+    # Fits any pod network. Some use tunnels whose MTU the pod's interface does not show.
+    belay.wal.mtu=1184
 
     belay.coordination.members=\
       coordinator-0@coordinator-0.coordinator.belay.svc.cluster.local:9100,\

@@ -282,12 +282,12 @@ class BelayDriverTest
     void shouldRestoreSystemPropertiesAfterLaunch()
     {
         assertNull(System.getProperty("aeron.threading.mode"));
-        System.setProperty("aeron.mtu.length", "1408");
+        System.setProperty("aeron.mtu.length", "2048");
         try (BelayDriver driver = BelayDriver.launch(config))
         {
             assertNotEquals("", driver.aeronDirectoryName());
             assertNull(System.getProperty("aeron.threading.mode"));
-            assertEquals("1408", System.getProperty("aeron.mtu.length"));
+            assertEquals("2048", System.getProperty("aeron.mtu.length"));
         }
         finally
         {

@@ -14,6 +14,7 @@ import io.belay.transport.InboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.BitUtil;
@@ -90,7 +91,8 @@ public final class FrameServer implements AutoCloseable
 
     private static String channelTo(final String reader, final int length)
     {
-        return Channels.udp(reader, RemoteLink.MTU_BYTES, BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * length));
+        return Channels.udp(
+            reader, DatagramSize.forClientLink(reader), BitUtil.findNextPositivePowerOfTwo(MESSAGES_PER_TERM * length));
     }
 
     /**

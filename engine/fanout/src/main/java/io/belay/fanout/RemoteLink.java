@@ -16,6 +16,7 @@ import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.CloseHelper;
@@ -27,7 +28,6 @@ final class RemoteLink implements FrameSource
 {
     static final int REQUEST_STREAM_ID = 1101;
     static final int FRAME_STREAM_ID = 1102;
-    static final int MTU_BYTES = 1408;
     /** The term length of the request stream. A message may use an eighth of it, which is enough for about 15,000 markets. */
     static final int REQUEST_TERM_BYTES = 8 << 20;
 
@@ -62,7 +62,8 @@ final class RemoteLink implements FrameSource
         {
             return Connector.connect(thread, server, FRAME_STREAM_ID, SourceListener.NONE, () ->
                 CachingNameResolver.openWithRetries(
-                () -> thread.outbound(Channels.udp(server, MTU_BYTES, REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
+                () -> thread.outbound(
+                    Channels.udp(server, DatagramSize.forClientLink(server), REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
         }
         catch (final IOException | IllegalArgumentException ex)
         {

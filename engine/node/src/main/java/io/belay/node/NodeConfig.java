@@ -29,6 +29,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
 import io.belay.transport.Channels;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
@@ -89,7 +90,8 @@ import org.agrona.SystemUtil;
  * @param readersKeepBytes    the maximum size of the sealed journal files that are retained beyond those limits for readers that
  *                            still need them ({@code belay.readers.keep.bytes}; default 0).
  * @param walTermBytes        the Aeron term length of the WAL and append streams ({@code belay.wal.term.length}; default 2 MiB).
- * @param walMtuBytes         the Aeron MTU of the WAL streams ({@code belay.wal.mtu}; default 1408).
+ * @param walMtuBytes         the Aeron MTU of the WAL streams ({@code belay.wal.mtu}; default 1408, or less if a network
+ *                            interface of this machine requires that).
  * @param loopbackMtuBytes    the upper limit of that MTU if all nodes have loopback addresses ({@code belay.wal.mtu.loopback};
  *                            default 65440, or {@code belay.wal.mtu} if that is set).
  * @param operators           the Unix group that may issue operator commands ({@code belay.operators.group}; unrestricted by
@@ -322,9 +324,9 @@ public record NodeConfig(
             retentionAgeMs(settings),
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
-            walMtuBytes(settings),
+            settings.has("belay.wal.mtu") ? walMtuBytes(settings) : InterfaceMtu.datagramBytes(nodes.values()),
             settings.count("belay.wal.mtu.loopback",
-                settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", 1408, 65504),
+                settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", DatagramSize.BYTES_MIN, 65504),
             new OperatorGroup(settings.text(OperatorGroup.KEY, "")),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
@@ -349,7 +351,7 @@ public record NodeConfig(
 
     public static int walMtuBytes(final Settings settings)
     {
-        return settings.count("belay.wal.mtu", "1408", 1408, 65504);
+        return settings.count("belay.wal.mtu", "1408", DatagramSize.BYTES_MIN, 65504);
     }
 
     /** Rejects an age below one millisecond, which would be rounded to 0 and so disable the limit. */

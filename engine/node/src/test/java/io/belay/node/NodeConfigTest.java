@@ -100,7 +100,7 @@ class NodeConfigTest
         "belay.market.window,17,power of two",
         "belay.wal.term.length,3m,power of two",
         "belay.wal.term.length,32k,between 64k",
-        "belay.wal.mtu,1000,between 1408 and 65504",
+        "belay.wal.mtu,1000,between 1024 and 65504",
         "belay.wal.mtu,1500,multiple of 32",
         "belay.frame.length.max,1025k,between 1 and 1m",
         "belay.frame.length.max,0,between 1 and 1m",

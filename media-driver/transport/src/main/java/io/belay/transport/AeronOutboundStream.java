@@ -23,6 +23,7 @@ final class AeronOutboundStream implements OutboundStream
 
     private final Aeron aeron;
     private final BufferClaim claim = new BufferClaim();
+    private final FragmentedClaim longClaim;
     private final Sleeper sleeper;
     private final Sleeper driverThread;
     private final int sourceId;
@@ -49,6 +50,7 @@ final class AeronOutboundStream implements OutboundStream
         this.sleeper = sleeper;
         this.driverThread = driverThread;
         sourceId = publication.sessionId();
+        longClaim = new FragmentedClaim(publication);
         messageLengthMax = Channels.messageLengthMax(
             publication.termBufferLength(), publication.maxPayloadLength() + DataHeaderFlyweight.HEADER_LENGTH);
         use(publication);
@@ -113,7 +115,8 @@ final class AeronOutboundStream implements OutboundStream
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
         {
-            result = publication.tryClaim(length, claim);
+            result = length <= publication.maxPayloadLength() ?
+                publication.tryClaim(length, claim) : longClaim.tryClaim(publication, length);
         }
         isClaimed = isAccepted(result, startPosition);
 
@@ -123,20 +126,28 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public MutableDirectBuffer buffer()
     {
-        return claim.buffer();
+        return longClaim.isOpen() ? longClaim.buffer() : claim.buffer();
     }
 
     @Override
     public int offset()
     {
-        return claim.offset();
+        return longClaim.isOpen() ? 0 : claim.offset();
     }
 
     @Override
     public void commit()
     {
         endClaim();
-        claim.commit();
+        if (longClaim.isOpen())
+        {
+            longClaim.commit();
+        }
+        else
+        {
+            claim.commit();
+        }
+
         onPublished();
     }
 
@@ -159,7 +170,14 @@ final class AeronOutboundStream implements OutboundStream
     public void abort()
     {
         endClaim();
-        claim.abort();
+        if (longClaim.isOpen())
+        {
+            longClaim.abort();
+        }
+        else
+        {
+            claim.abort();
+        }
     }
 
     @Override
@@ -193,7 +211,7 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public int claimLengthMax()
     {
-        return publication.maxPayloadLength();
+        return Math.max(publication.maxPayloadLength(), longClaim.lengthMax());
     }
 
     @Override
@@ -241,7 +259,8 @@ final class AeronOutboundStream implements OutboundStream
     {
         if (isClaimed)
         {
-            throw new IllegalStateException("a claim of " + claim.length() + " bytes is open: commit or abort it");
+            throw new IllegalStateException("a claim of " + (buffer().capacity() - offset()) + " bytes is open: " +
+                "commit or abort it");
         }
     }
 

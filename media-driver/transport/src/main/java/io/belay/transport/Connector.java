@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import io.belay.transport.internal.DatagramSize;
 import org.agrona.CloseHelper;
 
 /**
@@ -15,8 +16,6 @@ public final class Connector
     /** A running media driver or server responds within this time. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Small enough for any network, because a client does not know the server's settings. */
-    private static final int MTU_BYTES = 1408;
     private static final int SHORT_TERM_BYTES = 64 << 10;
 
     private Connector()
@@ -26,7 +25,7 @@ public final class Connector
     /** Returns a channel for requests of up to 8 KiB to a server's host and port. */
     public static String requestChannel(final String server)
     {
-        return Channels.udp(server, MTU_BYTES, SHORT_TERM_BYTES);
+        return Channels.udp(server, DatagramSize.forClientLink(server), SHORT_TERM_BYTES);
     }
 
     /**

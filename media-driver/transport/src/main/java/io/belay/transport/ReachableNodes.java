@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.aeron.exceptions.AeronException;
+import io.belay.transport.internal.DatagramSize;
 
 /**
  * The nodes on this machine, plus the remote nodes that are either configured or advertised by local nodes. An advertised remote
@@ -100,7 +101,7 @@ public final class ReachableNodes implements Nodes
         try
         {
             final String endpoint = entry.address.endpoint();
-            final String channel = Channels.udp(endpoint, RemoteNode.MTU_BYTES, Channels.REQUEST_TERM_BYTES);
+            final String channel = Channels.udp(endpoint, DatagramSize.forClientLink(endpoint), Channels.REQUEST_TERM_BYTES);
             final ServerConnection connection = Connector.connect(thread, endpoint, RemoteNode.RESPONSE_STREAM_ID, listener,
                 () -> thread.outbound(channel, RemoteNode.REQUEST_STREAM_ID));
 

@@ -25,7 +25,7 @@ public record RemoteNode(String name, String endpoint)
     public static final int REQUEST_STREAM_ID = 1005;
     /** The stream id for responses. Each remote client receives them at its own endpoint. */
     public static final int RESPONSE_STREAM_ID = 1006;
-    /** The MTU in both directions, which is small enough to avoid IP fragmentation. */
+    /** The largest MTU in either direction. It is used on loopback, and limits the length of a claim on every path. */
     public static final int MTU_BYTES = 1408;
 
     /** The type id of the counter with a node's own address. Clients ignore it, because they reach that node locally. */

@@ -2,11 +2,12 @@ package io.belay.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.agrona.ErrorHandler;
-
 import java.io.IOException;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+
+import io.belay.transport.internal.DatagramSize;
+import org.agrona.ErrorHandler;
 
 /**
  * The channels and stream ids between a replica of a service, such as a key-value store or a state machine, and its clients. The
@@ -16,7 +17,6 @@ public final class ServiceStreams
 {
     private static final int REQUEST_STREAM_BIT = 0x2000_0000;
     private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
-    private static final int MTU_BYTES = 1408;
     private static final int REQUEST_TERM_BYTES = 64 << 10;
     /** Aeron limits a message to an eighth of the term length. */
     private static final int RESPONSE_TERM_BYTES = 512 << 10;
@@ -96,6 +96,7 @@ public final class ServiceStreams
 
     private static String channel(final String endpoint, final int termBytes)
     {
-        return endpoint.isEmpty() ? Channels.ipc(termBytes, termBytes / 16) : Channels.udp(endpoint, MTU_BYTES, termBytes);
+        return endpoint.isEmpty() ? Channels.ipc(termBytes, termBytes / 16) :
+            Channels.udp(endpoint, DatagramSize.forClientLink(endpoint), termBytes);
     }
 }

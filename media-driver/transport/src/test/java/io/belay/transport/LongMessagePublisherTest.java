@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
@@ -148,5 +149,52 @@ class LongMessagePublisherTest
 
             assertEquals(List.of(), fixture.errors);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"|mtu=1184,1376", "'',8160"})
+    void shouldKeepReleasedClaimLengthsWithSmallerDatagrams(final String mtu, final int lengthMax)
+    {
+        final String channel = Channels.udp("127.0.0.1:" + UdpPorts.free()) + "|term-length=64k" + mtu;
+        try (DriverFixture fixture = new DriverFixture(folder, new MediaDriver.Context()))
+        {
+            final Subscription in = fixture.streams.aeron().addSubscription(channel, 1);
+            final OutboundStream out = fixture.streams.outbound(channel, 1);
+            assertThrows(IllegalArgumentException.class, () -> out.claim(lengthMax + 1));
+
+            for (int i = 0; i < 300; i++) // The subscriber reads only under back pressure, and the claims span several terms.
+            {
+                final byte[] bytes = message(0 == i % 3 ? lengthMax : random.nextInt(1100, lengthMax));
+                drainUntil(in, () -> out.claim(bytes.length));
+                out.buffer().putBytes(out.offset(), bytes);
+                if (0 == i % 7)
+                {
+                    out.abort();
+                }
+                else
+                {
+                    out.commit();
+                    sent.add(bytes);
+                }
+            }
+
+            drainUntil(in, sent::isEmpty);
+            assertEquals(List.of(), fixture.errors);
+        }
+    }
+
+    private void drainUntil(final Subscription in, final BooleanSupplier condition)
+    {
+        Await.until("the subscriber has caught up", () ->
+        {
+            if (condition.getAsBoolean())
+            {
+                return true;
+            }
+
+            drain(in);
+
+            return false;
+        });
     }
 }

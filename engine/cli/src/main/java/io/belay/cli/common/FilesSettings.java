@@ -22,6 +22,7 @@ import io.belay.node.config.LinkSettings;
 import io.belay.node.config.PullSettings;
 import io.belay.node.config.S3Settings;
 import io.belay.node.runtime.NodeDriver;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wire.MarketId;
 
 /** Builds the configuration of {@code belay files} and {@code belay rebuild} from a machine's settings. */
@@ -100,7 +101,14 @@ public final class FilesSettings
             settings.path(FilesKeys.DIRECTORY) : settings.path("belay.dir").resolve("files");
 
         return new FilesConfig(keys.name(), folder, keys.market(), hasLocalNode ? "" : keys.from(), keys.addresses(),
-            coldTier, keys.cold(), keys.bytesPerSecond(), NodeConfig.walMtuBytes(settings), keys.pull(), coldTier);
+            coldTier, keys.cold(), keys.bytesPerSecond(), mtuBytes(), keys.pull(), coldTier);
+    }
+
+    /** Any machine may download files, so the default for the links between nodes does not apply. */
+    private int mtuBytes()
+    {
+        return settings.has("belay.wal.mtu") || keys.addresses().values().stream().allMatch(DatagramSize::isLoopback) ?
+            NodeConfig.walMtuBytes(settings) : DatagramSize.ANY_PATH_BYTES;
     }
 
     /**

@@ -22,6 +22,7 @@ import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Channels;
+import io.belay.transport.internal.DatagramSize;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
@@ -118,6 +119,8 @@ final class CoordinatorContexts
             .termBufferSparseFile(true)
             .publicationTermBufferLength(TERM_BYTES)
             .ipcTermBufferLength(TERM_BYTES)
+            .mtuLength(DatagramSize.ANY_PATH_BYTES) // An existing log keeps the MTU with which it was recorded.
+            .ipcMtuLength(DatagramSize.ANY_PATH_BYTES) // A snapshot is recorded over IPC, and sent with the same MTU.
             .counterValuesBufferLength(1 << 20)
             .spiesSimulateConnection(true)
             .multicastFlowControlSupplier(new MinMulticastFlowControlSupplier())
@@ -143,7 +146,9 @@ final class CoordinatorContexts
             .archiveDir(directory.archive().toFile())
             .markFileDir(markFileDirectory)
             .controlChannel(archiveChannel)
-            .archiveClientContext(new AeronArchive.Context().controlResponseChannel(archiveChannel))
+            .controlMtuLength(DatagramSize.ANY_PATH_BYTES)
+            .archiveClientContext(
+                new AeronArchive.Context().controlResponseChannel(archiveChannel).controlMtuLength(DatagramSize.ANY_PATH_BYTES))
             .replicationChannel(archiveChannel)
             .authenticatorSupplier(authorisation::archiveAuthenticator)
             .authorisationServiceSupplier(() -> CoordinatorAuthorisation.ARCHIVE)
@@ -181,6 +186,7 @@ final class CoordinatorContexts
             .ownsAeronClient(false)
             .errorHandler(errorHandler)
             .messageTimeoutNs(PEER_TIMEOUT_NS)
+            .controlMtuLength(DatagramSize.ANY_PATH_BYTES)
             .controlRequestChannel("aeron:udp")
             .controlResponseChannel(archiveChannel);
     }

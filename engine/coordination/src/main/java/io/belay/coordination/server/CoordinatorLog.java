@@ -18,6 +18,7 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
 import io.belay.transport.TransportException;
+import io.belay.transport.internal.DatagramSize;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -284,7 +285,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             .aeron(driver.aeron())
             .ownsAeronClient(false)
             .clientName("belay-group")
-            .ingressChannel("aeron:udp?term-length=" + TERM_BYTES)
+            .ingressChannel("aeron:udp?term-length=" + TERM_BYTES + "|mtu=" + DatagramSize.ANY_PATH_BYTES)
             .ingressEndpoints(String.join(",", endpoints))
             .egressChannel(Channels.udp(responseEndpoint(endpoints)))
             .egressStreamId(RESPONSE_STREAM_ID)

@@ -9,6 +9,7 @@ import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
 import io.belay.transport.Streams;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wake.TwoRateIdleStrategy;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
@@ -22,7 +23,6 @@ import org.agrona.concurrent.SystemNanoClock;
 final class NodeReportAgent implements Agent
 {
     private static final StatusServer.Limits LIMITS = new StatusServer.Limits(16, TimeUnit.SECONDS.toNanos(5), 16 << 10);
-    private static final int MTU_BYTES = 1408;
     private static final int TERM_BYTES = 256 << 10;
     /** How long the agent polls at the fast rate while a response is back pressured. */
     private static final long FAST_POLL_DURATION_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -47,8 +47,8 @@ final class NodeReportAgent implements Agent
             LIMITS,
             requests,
             (endpoint) ->
-                streams.outboundSoon(Channels.udp(endpoint, MTU_BYTES, TERM_BYTES), NodeReport.RESPONSE_STREAM_ID,
-                (error) -> { }),
+                streams.outboundSoon(Channels.udp(endpoint, DatagramSize.forClientLink(endpoint), TERM_BYTES),
+                    NodeReport.RESPONSE_STREAM_ID, (error) -> { }),
             secrets,
             (target, requestedNs) -> new StatusServer.Status(report.applyAsInt(target), true, name),
             SystemNanoClock.INSTANCE);

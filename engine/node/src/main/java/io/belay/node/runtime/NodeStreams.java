@@ -21,6 +21,7 @@ import io.belay.transport.RemoteNode;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.transport.internal.DatagramSize;
 import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -47,7 +48,6 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private static final int SOLO_WAL_STREAM_BASE = 0x10_0000;
     private static final int OWN_ACK_STREAM_BASE = 0x20_0000;
     public static final int APPEND_STREAM_BASE = 0x30_0000;
-    private static final int PEER_MTU_BYTES = 1408;
     private static final int OUTCOME_BYTES = 192;
     private static final int IPC_MTU_BYTES_MAX = 65_504;
 
@@ -252,9 +252,10 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public OutboundStream peer(final int nodeId)
     {
         final NodeAddress peer = peerOf(nodeId);
+        final int peerMtuBytes = Math.min(mtuBytes, DatagramSize.ANY_PATH_BYTES);
 
         return openToPeer(
-            ownerStreams, peer, Channels.udp(peer.endpoint(), PEER_MTU_BYTES, PEER_TERM_BYTES), PEER_STREAM_ID);
+            ownerStreams, peer, Channels.udp(peer.endpoint(), peerMtuBytes, PEER_TERM_BYTES), PEER_STREAM_ID);
     }
 
     @Override
@@ -325,7 +326,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public OutboundStream remoteOutcomes(final String endpoint)
     {
         return clientStreams.outboundSoon(
-            remoteAppends.replyChannel(Channels.udp(endpoint, RemoteNode.MTU_BYTES, outcomeTermBytes())),
+            remoteAppends.replyChannel(Channels.udp(endpoint, DatagramSize.forClientLink(endpoint), outcomeTermBytes())),
             RemoteNode.RESPONSE_STREAM_ID, this::onClientRefused);
     }
 

@@ -13,7 +13,6 @@ class LinkMtuTest
 {
     @ParameterizedTest
     @CsvSource({
-        "belay.node.beta.endpoint,192.0.2.8:9002,1408",
         "belay.wal.mtu,8192,8192",
         "belay.wal.mtu,1408,1408",
         "belay.wal.mtu.loopback,20010,20000",
@@ -33,8 +32,6 @@ class LinkMtuTest
 
     @ParameterizedTest
     @CsvSource({
-        "belay.node.beta.endpoint,192.0.2.8:9002,1408",
-        "belay.node.beta.endpoint,[2001:db8::8]:9002,1408",
         "belay.node.beta.endpoint,[::1]:9002,8192",
         "belay.wal.mtu,1408,1408",
         "belay.wal.mtu,16384,16384",
@@ -42,5 +39,17 @@ class LinkMtuTest
     void shouldRaiseOnlyTheDefaultOverLoopbackWithASharedDriver(final String key, final String value, final int expected)
     {
         assertEquals(expected, LinkMtu.of(new ConfigText().with(key, value).read()));
+    }
+
+    /** The size is configured, because its default depends on the interfaces of the machine. */
+    @ParameterizedTest
+    @CsvSource({"192.0.2.8:9002,1408", "[2001:db8::8]:9002,1408", "192.0.2.8:9002,1024", "192.0.2.8:9002,8192"})
+    void shouldNotRaiseOrLowerTheSizeBetweenMachines(final String endpoint, final int bytes)
+    {
+        final NodeConfig config = new ConfigText().with("belay.node.beta.endpoint", endpoint)
+            .with("belay.wal.mtu", Integer.toString(bytes)).with("belay.wal.mtu.loopback", "65440").read();
+
+        assertEquals(bytes, LinkMtu.of(config));
+        assertEquals(bytes, LinkMtu.of(config, DriverConfig.of(DriverProfile.FRUGAL)));
     }
 }
