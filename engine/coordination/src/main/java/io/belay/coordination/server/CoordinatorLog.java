@@ -1,5 +1,7 @@
 package io.belay.coordination.server;
 
+import static io.aeron.CommonContext.ENDPOINT_PARAM_NAME;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.aeron.Aeron;
+import io.aeron.ChannelUri;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.AdminRequestType;
@@ -56,12 +59,14 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private final String configuredResponseEndpoint;
     private final Listener listener;
     private final NanoClock clock = SystemNanoClock.INSTANCE;
+    /** The connections of the current attempt, one for each response endpoint. The first to complete becomes the session. */
+    private final List<AeronCluster.AsyncConnect> connects = new ArrayList<>();
     private AeronStreams driver;
-    private AeronCluster.AsyncConnect asyncConnect;
     private AeronCluster session;
     private CoordinatorResponseHandler handler;
     private GroupMembers.Member leader;
     private int attemptCount;
+    /** Whether the last session used an ephemeral port. */
     private boolean isAnyPort;
     private boolean isIdle;
     private long neededNs = clock.nanoTime();
@@ -197,7 +202,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         final long nowNs = clock.nanoTime();
         try
         {
-            return null != session ? pollSession(nowNs) : null != asyncConnect ? pollConnect() : startConnect(nowNs);
+            return null != session ? pollSession(nowNs) : connects.isEmpty() ? startConnect(nowNs) : pollConnects();
         }
         catch (final RuntimeException ex) // Various exceptions signal the loss of the driver, the coordinators or the route.
         {
@@ -278,23 +283,35 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         }
 
         final List<GroupMembers.Member> contacted = membersToContact();
-        isAnyPort ^= attemptCount > 0 && 0 == attemptCount % (members.all().size() + 1);
+        final boolean triesAnyPort = isAnyPort || attemptCount > members.all().size();
         attemptCount++;
         final List<String> endpoints = endpoints(contacted);
-        asyncConnect = AeronCluster.asyncConnect(new AeronCluster.Context()
+        // Every attempt includes the configured port, because a firewall may admit no other.
+        connects.add(connect(endpoints, configuredResponseEndpoint));
+        if (triesAnyPort && !ANY_PORT.equals(configuredResponseEndpoint))
+        {
+            connects.add(connect(endpoints, ANY_PORT));
+        }
+
+        return 1;
+    }
+
+    private AeronCluster.AsyncConnect connect(final List<String> endpoints, final String responseAddress)
+    {
+        final String responseHost = responseAddress.startsWith(":") ? localHost(endpoints) : "";
+
+        return AeronCluster.asyncConnect(new AeronCluster.Context()
             .aeron(driver.aeron())
             .ownsAeronClient(false)
             .clientName("belay-group")
             .ingressChannel("aeron:udp?term-length=" + TERM_BYTES + "|mtu=" + DatagramSize.ANY_PATH_BYTES)
             .ingressEndpoints(String.join(",", endpoints))
-            .egressChannel(Channels.udp(responseEndpoint(endpoints)))
+            .egressChannel(Channels.udp(responseHost + responseAddress))
             .egressStreamId(RESPONSE_STREAM_ID)
             .messageTimeoutNs(openTimeoutNs())
             .newLeaderTimeoutNs(TIMEOUT_NS)
             .errorHandler((error) -> {})
             .egressListener(new EgressAdapter()));
-
-        return 1;
     }
 
     /** Returns the connect timeout, which doubles with each round of attempts to allow for an overloaded machine. */
@@ -345,13 +362,6 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return endpoints;
     }
 
-    private String responseEndpoint(final List<String> endpoints)
-    {
-        final String responseAddress = isAnyPort ? ANY_PORT : configuredResponseEndpoint;
-
-        return responseAddress.startsWith(":") ? localHost(endpoints) + responseAddress : responseAddress;
-    }
-
     /** Returns the local address to which the coordinators can respond: the source address of the route to them. */
     private static String localHost(final List<String> endpoints)
     {
@@ -372,16 +382,45 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return localAddress.replaceFirst("%[^]]*", "");
     }
 
-    private int pollConnect()
+    private int pollConnects()
     {
-        final int step = asyncConnect.step();
-        session = asyncConnect.poll();
-        if (null == session)
+        int work = 0;
+        for (int i = 0; i < connects.size(); i++)
         {
-            return step == asyncConnect.step() ? 0 : 1; // Each step counts as work, or idling would exceed the connect timeout.
+            final AeronCluster.AsyncConnect connect = connects.get(i);
+            final int step = connect.step();
+            try
+            {
+                session = connect.poll();
+            }
+            catch (final RuntimeException ex)
+            {
+                if (1 == connects.size())
+                {
+                    throw ex;
+                }
+
+                CloseHelper.quietClose(connects.remove(i));
+                return 1;
+            }
+
+            if (null != session)
+            {
+                connects.remove(i);
+                onConnected();
+                return 1;
+            }
+
+            work += step == connect.step() ? 0 : 1; // Each step counts as work, or idling would exceed the connect timeout.
         }
 
-        asyncConnect = null;
+        return work;
+    }
+
+    private void onConnected()
+    {
+        closeConnects();
+        isAnyPort = ChannelUri.parse(session.egressSubscription().channel()).get(ENDPOINT_PARAM_NAME).endsWith(ANY_PORT);
         attemptCount = 0;
         isAwaitingResponse = false;
         isSnapshotRequested = false;
@@ -390,8 +429,6 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             listener.onReachable(failure);
             failure = null;
         }
-
-        return 1;
     }
 
     private int pollSession(final long nowNs)
@@ -454,9 +491,15 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 
     private void closeSession()
     {
-        CloseHelper.quietCloseAll(session, asyncConnect);
+        CloseHelper.quietClose(session);
         session = null;
-        asyncConnect = null;
+        closeConnects();
+    }
+
+    private void closeConnects()
+    {
+        CloseHelper.quietCloseAll(connects);
+        connects.clear();
     }
 
     @Override

@@ -2,11 +2,16 @@ package io.belay.coordination.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
@@ -78,6 +83,50 @@ class CoordinatorLogTest
                 return firewall.hasDropped;
             });
             Await.until("a session", () -> isOpen(atKnownPort));
+        }
+    }
+
+    /** A client that left the known port for a whole round of attempts would miss a new leader for many seconds. */
+    @Test
+    void shouldUseKnownPortInEveryAttemptWhileThereIsNoLeader()
+    {
+        group = new Group(3, directory);
+        final int port = UdpPorts.free();
+        final AtomicInteger knownCount = new AtomicInteger();
+        final AtomicInteger ephemeralCount = new AtomicInteger();
+        final MediaDriver.Context counting =
+            Group.driverContext(10 * LIVENESS_NS).receiveChannelEndpointSupplier((channel, dispatcher, status, context) ->
+            {
+                if (port != channel.remoteData().getPort())
+                {
+                    ephemeralCount.incrementAndGet();
+                }
+                else if (ephemeralCount.get() > 0)
+                {
+                    knownCount.incrementAndGet();
+                }
+
+                return new ReceiveChannelEndpoint(channel, dispatcher, status, context);
+            });
+        try (MediaDriver driver = MediaDriver.launch(counting);
+            CoordinatorLog log =
+                new CoordinatorLog(group.members(), driver.aeronDirectoryName(), ":" + port, CoordinatorLog.Listener.NONE))
+        {
+            Await.until("a round of attempts on ephemeral ports", () -> !isOpen(log) && ephemeralCount.get() >= 4);
+            assertNotEquals(0, knownCount.get());
+        }
+    }
+
+    @Test
+    void shouldUseEphemeralPortWhenKnownPortIsTaken() throws SocketException
+    {
+        group = new Group(1, directory).startAll();
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+            MediaDriver driver = MediaDriver.launch(Group.driverContext(10 * LIVENESS_NS).errorHandler((error) -> {}));
+            CoordinatorLog log = new CoordinatorLog(
+                group.members(), driver.aeronDirectoryName(), ":" + taken.getLocalPort(), CoordinatorLog.Listener.NONE))
+        {
+            Await.until("a session", () -> isOpen(log));
         }
     }
 
