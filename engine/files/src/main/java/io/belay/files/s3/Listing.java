@@ -29,7 +29,9 @@ record Listing(Requests requests, String prefix, int pageKeys)
     void scan(final String after, final Consumer<StoredObject> found) throws IOException
     {
         final Set<String> visited = new HashSet<>();
-        String startAfter = after.isEmpty() ? null : requests.config().key(after);
+        // A directory bucket lists its keys in no particular order, and rejects StartAfter.
+        final boolean isSorted = !requests.config().bucket().matches(".*--xa?-s3");
+        String startAfter = after.isEmpty() || !isSorted ? null : requests.config().key(after);
         String token = null;
         while (visited.add(startAfter + '\n' + token))
         {
@@ -46,8 +48,8 @@ record Listing(Requests requests, String prefix, int pageKeys)
             }
 
             // In a bucket with many deleted versions, a page may be empty without being the last.
-            startAfter = objects.isEmpty() ? null : objects.get(objects.size() - 1).key();
-            token = objects.isEmpty() ? page.nextContinuationToken() : null;
+            startAfter = objects.isEmpty() || !isSorted ? null : objects.get(objects.size() - 1).key();
+            token = null == startAfter ? page.nextContinuationToken() : null;
         }
 
         throw failure("the server returned the same page repeatedly");
