@@ -1,6 +1,7 @@
 package io.belay.journal.chronicle;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -266,6 +267,12 @@ public final class CyclePreparer implements AutoCloseable
         catch (final IOException ex)
         {
             abandon(ex);
+
+            return false;
+        }
+        catch (final UncheckedIOException ex)
+        {
+            abandon(ex.getCause());
 
             return false;
         }

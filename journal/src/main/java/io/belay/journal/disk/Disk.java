@@ -55,6 +55,7 @@ public interface Disk
      * Reserves blocks for the start of a file without writing them. They read as zeros, also after a power failure.
      *
      * @return false if that failed for any reason. The caller then writes zeros, which reports a full or broken disk.
+     * @throws java.io.UncheckedIOException if the allocation hangs and cannot be cancelled. The file must then not be used.
      */
     default boolean allocate(final Path file, final long length)
     {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
 
 import io.belay.support.file.DurableFiles;
 import io.belay.support.thread.Interrupts;
@@ -16,6 +17,11 @@ import io.belay.support.thread.Interrupts;
  */
 public final class KernelDisk implements Disk
 {
+    private static final long ALLOCATE_TIMEOUT_MS = 5_000;
+
+    private final Fallocate fallocate =
+        new Fallocate(List.of("fallocate"), ALLOCATE_TIMEOUT_MS, (warning) -> System.err.println("belay: WARNING " + warning));
+
     @Override
     public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
         throws IOException
@@ -64,29 +70,10 @@ public final class KernelDisk implements Disk
         }
     }
 
-    /** Runs fallocate(1), once per cycle file. Java 17 has no such call, and a native binding needs an executable directory. */
     @Override
     public boolean allocate(final Path file, final long length)
     {
-        try
-        {
-            final Process process = new ProcessBuilder("fallocate", "-l", Long.toString(length), file.toAbsolutePath().toString())
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-
-            return 0 == exitStatus(process);
-        }
-        catch (final IOException ex)
-        {
-            return false;
-        }
-    }
-
-    /** Defers interrupts: the process must have exited before the file is used, as some C libraries emulate it with writes. */
-    private static int exitStatus(final Process process)
-    {
-        Interrupts.runUninterruptibly(process::waitFor);
-
-        return process.exitValue();
+        return fallocate.allocate(file, length);
     }
 
     @Override
