@@ -1,7 +1,10 @@
 package io.belay.bench.build;
 
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -15,13 +18,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.api.Test;
 
 /** Checks the links of all Markdown pages, the manual's table of contents, and the types that the design pages name. */
 class PagesTest
@@ -54,6 +57,39 @@ class PagesTest
             .forEach((link) -> unlisted.remove(contents.resolveSibling(link.group(1).split("#", 2)[0]).normalize()));
 
         assertEquals(List.of(), unlisted);
+    }
+
+    /** Stored batches prevent a downgrade, so the guide must name each part of the product that enables them by itself. */
+    @Test
+    void shouldNameEachModuleThatEnablesBatchesInTheUpgradeGuide() throws IOException
+    {
+        final Path engine = Repository.root().resolve("engine");
+        final Set<String> modules = new TreeSet<>();
+        for (final File module : engine.toFile().listFiles(File::isDirectory))
+        {
+            for (final Path source : mainSources(module))
+            {
+                if (Files.readString(source).contains(".batchAppends(true)"))
+                {
+                    modules.add(module.getName());
+                }
+            }
+        }
+
+        assertEquals(Set.of("redis", "runner"), modules);
+        assertTrue(text(Repository.manual().resolve("guides/upgrade.md")).replace('\n', ' ')
+            .contains("Replicated state machines and the Redis gateway's `XADD` always enable it"));
+    }
+
+    /** Omits build output, which other tests may be changing. */
+    private static List<Path> mainSources(final File file)
+    {
+        if (file.isDirectory() && !Set.of("target", "test").contains(file.getName()))
+        {
+            return Stream.of(file.listFiles()).flatMap((each) -> mainSources(each).stream()).toList();
+        }
+
+        return file.getName().endsWith(".java") ? List.of(file.toPath()) : List.of();
     }
 
     @Test
