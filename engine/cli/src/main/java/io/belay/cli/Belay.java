@@ -28,6 +28,7 @@ import io.belay.cli.change.HandoverCommand;
 import io.belay.cli.change.PromoteCommand;
 import io.belay.cli.change.RebalanceCommand;
 import io.belay.cli.cluster.ClusterCommand;
+import io.belay.cli.common.FatalErrors;
 import io.belay.cli.common.HelpGroup;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.common.SavedDefaults;
@@ -446,6 +447,7 @@ public final class Belay implements Callable<Integer>
      */
     public static void main(final String[] args)
     {
+        FatalErrors.install();
         StandardOutput.install();
         System.setErr(new PrintStream(
             needsTimestamps(args) ? new TimestampingOutputStream(System.err, SystemEpochClock.INSTANCE) : System.err,

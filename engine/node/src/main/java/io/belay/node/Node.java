@@ -39,6 +39,7 @@ import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.internal.JdkAccess;
 import io.belay.transport.AeronStreams;
 import org.agrona.CloseHelper;
@@ -272,6 +273,7 @@ public final class Node implements AutoCloseable
 
         config.scheduling().requireUsable();
         createDirectory();
+        CopyOnWrite.warning(config.directory()).ifPresent((warning) -> err.println("belay: " + warning));
         final FsyncTimes fsyncTimes = new FsyncTimes();
         final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, fsyncTimes);
         closeables.push(() -> close(journal));
@@ -489,7 +491,15 @@ public final class Node implements AutoCloseable
 
         while (!closeables.isEmpty())
         {
-            CloseHelper.quietClose(closeables.pop());
+            try
+            {
+                CloseHelper.quietClose(closeables.pop());
+            }
+            catch (final InternalError ex) // The journal and the driver must be released even if a mapping has failed.
+            {
+                err.println("belay: a memory-mapped file of the node cannot be written; check whether " + config.directory() +
+                    " or /dev/shm is full or has failed");
+            }
         }
 
         wiring = null; // A reference to a closed node must not retain its memory.

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.belay.driver.Check;
@@ -15,6 +16,7 @@ import io.belay.driver.Machine;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.WriteMode;
 import io.belay.node.runtime.ConfiguredNode;
+import io.belay.support.internal.CopyOnWrite;
 
 /** Checks the disks that store this machine's journals. Journals on the same disk share its free space. */
 final class DiskChecks
@@ -118,6 +120,12 @@ final class DiskChecks
         {
             return check.warning(
                 point + " is on " + mount.type() + ", which may lose fsynced data or may not support file locks", moveAdvice);
+        }
+
+        final Optional<String> risk = CopyOnWrite.risk(mount.point(), mount.type());
+        if (risk.isPresent())
+        {
+            return check.warning(risk.get(), moveAdvice);
         }
 
         if (mount.options().contains("discard"))

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FatalErrors;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.FilesSettings;
 import io.belay.cli.common.UnreachableException;
@@ -142,6 +143,7 @@ public final class FilesCommand implements Callable<Integer>
                 while (!gracefulStop.isRequested())
                 {
                     runningProcess.process.check();
+                    FatalErrors.requireRunning(runningProcess.driver);
                     LockSupport.parkNanos(10 * POLL_INTERVAL_NS);
                 }
             }

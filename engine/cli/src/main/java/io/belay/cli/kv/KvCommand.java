@@ -1,5 +1,12 @@
 package io.belay.cli.kv;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
@@ -9,6 +16,7 @@ import io.belay.kv.serve.StoreProcess;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -16,13 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** The {@code belay kv} command: the store server and the client subcommands. */
 @Command(
@@ -94,6 +95,7 @@ public final class KvCommand implements Callable<Integer>
             try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process =
                 new StoreProcess(config, (message) -> FilesAction.warn(err, message)))
             {
+                CopyOnWrite.warning(config.directory()).ifPresent((warning) -> FilesAction.warn(err, warning));
                 System.gc(); // Collect the start-up garbage now, so that later collections are short.
                 final NodeConfig node = NodeConfig.from(all);
                 node.scheduling().compiler().applySetting(err::println);

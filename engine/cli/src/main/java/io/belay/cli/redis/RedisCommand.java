@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.belay.cli.common.FatalErrors;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.watch.RedisStatusFile;
@@ -84,6 +85,7 @@ public final class RedisCommand implements Callable<Integer>
                 while (!gracefulStop.isRequested())
                 {
                     requireNoFailure(gateway);
+                    FatalErrors.requireRunning(embedded);
                     publisher.publish();
                     LockSupport.parkNanos(CHECK_INTERVAL_NS);
                 }

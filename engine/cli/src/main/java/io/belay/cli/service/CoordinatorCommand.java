@@ -23,8 +23,10 @@ import io.belay.node.NodeCoordinator;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.LinkSettings;
+import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
+import io.belay.support.thread.Daemons;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -105,6 +107,7 @@ public final class CoordinatorCommand implements Callable<Integer>
                 link.warnings().forEach((warning) -> FilesAction.warn(spec.commandLine().getErr(), "WARNING " + warning));
             }
 
+            CopyOnWrite.warning(config.directory()).ifPresent(this::log);
             coordinator.start(new QuorumListener());
             out.println("READY coordinator member=" + coordinator + " pid=" + ProcessHandle.current().pid() +
                 " members=" + config.members().all().size() + " dir=" + config.directory());
@@ -143,6 +146,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     {
         hasTerminated.set(true);
         stop.raise();
+        Daemons.create("belay-halt", () -> stop.haltUnlessClosed(ExitCodes.INTERNAL)).start(); // Closing may wait for the disk.
     }
 
     private void logError(final String name, final Throwable error)

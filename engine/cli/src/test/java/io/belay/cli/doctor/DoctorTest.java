@@ -70,6 +70,7 @@ class DoctorTest
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "tmpfs|rw|tmpfs: failure", "ext4|rw,nobarrier|ext4, nobarrier: failure", "nfs4|rw|nfs4: warning",
+        "btrfs|rw|btrfs: warning", "zfs|rw|zfs: warning", "bcachefs|rw|bcachefs: warning",
         "overlay|rw|overlay: warning", "ext4|rw,discard|ext4, discard: warning", "xfs|rw,nodiscard|xfs: ok"})
     void shouldCheckJournalFileSystem(final String type, final String options, final String expected)
     {

@@ -36,7 +36,6 @@ public final class NodeErrors implements ClearableErrorHandler
     public void onError(final Throwable error)
     {
         count.addAndGet(error instanceof Notice ? 0 : 1);
-        log.record(error);
         final String text = null == error.getMessage() ? error.toString() : error.getMessage();
         synchronized (printed)
         {
@@ -50,6 +49,8 @@ public final class NodeErrors implements ClearableErrorHandler
                 out.println("belay: " + text);
             }
         }
+
+        log.record(error); // Last, because the log is a mapped file, whose failure may be the very error.
     }
 
     /** Logs that an error condition has ended. If the error recurs, it is printed again. */
