@@ -32,6 +32,11 @@ abstract class DriverSocketListener
     {
     }
 
+    /** Called in each duty cycle while a timer of {@link LossRecovery} is about to expire. The next sleep must be short. */
+    void onTimerPending()
+    {
+    }
+
     /**
      * Returns a number that is the same for duty cycles that run back to back, or {@link #NO_BURST}. A send socket that was found
      * empty is not polled again within the same burst, because it receives only flow control messages.

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 import io.aeron.CommonContext;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
@@ -24,7 +25,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 /**
  * Supplies a driver's UDP channel endpoints. They encrypt and decrypt each datagram, and report socket events so that sleeping
  * threads can be woken. One class does both, because a driver accepts only one endpoint supplier. Spies and IPC streams do not
- * pass through the endpoints.
+ * pass through the endpoints. {@link LossRecovery} works on the plaintext.
  * <p>
  * Aeron's sender runs the send endpoints and its receiver runs the receive endpoints, possibly on different threads. Each side
  * therefore has its own {@link DatagramEncryptor} and {@link DatagramDecryptor}.
@@ -35,16 +36,22 @@ final class Endpoints
 
     private final DriverSocketListener socketListener;
     private final Link link;
+    private final LossRecovery recovery;
     private final RoleGate gate;
     private final DatagramEncryptor senderEncryptor;
     private final DatagramDecryptor senderDecryptor;
     private final DatagramEncryptor receiverEncryptor;
     private final DatagramDecryptor receiverDecryptor;
 
-    private Endpoints(final DriverSocketListener socketListener, final Link link, final RequestSessions sessions)
+    private Endpoints(
+        final MediaDriver.Context context,
+        final DriverSocketListener socketListener,
+        final Link link,
+        final RequestSessions sessions)
     {
         this.socketListener = null == socketListener ? DriverSocketListener.NONE : socketListener;
         this.link = link;
+        recovery = new LossRecovery(context, this.socketListener);
         gate = null == link ? null : new RoleGate(link::keyring, sessions, link::onForbidden);
         senderEncryptor = null == link ? null : link.newEncryptor();
         senderDecryptor = null == link ? null : link.newDecryptor();
@@ -54,7 +61,7 @@ final class Endpoints
 
     /**
      * Installs the endpoint suppliers before the driver starts. If there is neither a listener nor a link, the driver keeps
-     * Aeron's default endpoints.
+     * the suppliers that its configuration names, if any.
      *
      * @param socketListener         the listener for socket events, or null if no thread sleeps.
      * @param link          the secrets, or null if there is no secret file.
@@ -64,9 +71,11 @@ final class Endpoints
         final MediaDriver.Context context, final DriverSocketListener socketListener, final Link link,
         final boolean servesClients)
     {
-        if (null != socketListener || null != link)
+        final boolean hasOwnSupplier = null != System.getProperty(Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME) ||
+            null != System.getProperty(Configuration.RECEIVE_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME);
+        if (null != socketListener || null != link || !hasOwnSupplier)
         {
-            final Endpoints endpoints = new Endpoints(socketListener, link,
+            final Endpoints endpoints = new Endpoints(context, socketListener, link,
                 servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null);
             context.sendChannelEndpointSupplier(endpoints::newSendEndpoint)
                 .receiveChannelEndpointSupplier(endpoints::newReceiveEndpoint);
@@ -96,7 +105,7 @@ final class Endpoints
     }
 
     /** Sends data, setup and heartbeat frames. Receives status messages and NAKs. */
-    private final class SendEndpoint extends SendChannelEndpoint
+    private final class SendEndpoint extends LossRecovery.SendingSocket
     {
         private final DatagramDecryptor.Socket socket = null == link ? null : senderDecryptor.newSocket();
         private final RoleGate.Publications publications = null == link ? null : gate.new Publications();
@@ -106,7 +115,7 @@ final class Endpoints
 
         SendEndpoint(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
         {
-            super(channel, status, context);
+            super(recovery, channel, status, context);
         }
 
         @Override
@@ -118,9 +127,9 @@ final class Endpoints
 
         /** Also called for each destination of a multi-destination publication. */
         @Override
-        public int send(final ByteBuffer frame)
+        int transmit(final ByteBuffer frame)
         {
-            return null == link ? super.send(frame) : sendEncrypted(frame, null);
+            return null == link ? super.transmit(frame) : sendEncrypted(frame, null);
         }
 
         @Override
@@ -148,7 +157,7 @@ final class Endpoints
 
             final int datagramLength = datagram.remaining();
 
-            return datagramLength == (null == address ? super.send(datagram) : super.send(datagram, address)) ? length : 0;
+            return datagramLength == (null == address ? super.transmit(datagram) : super.send(datagram, address)) ? length : 0;
         }
 
         private void reportMtu()
@@ -203,7 +212,7 @@ final class Endpoints
     }
 
     /** Receives data, setup and heartbeat frames. Sends status messages and NAKs. */
-    private final class ReceiveEndpoint extends ReceiveChannelEndpoint
+    private final class ReceiveEndpoint extends LossRecovery.ReceivingSocket
     {
         private final DatagramDecryptor.Socket socket = null == link ? null : receiverDecryptor.newSocket();
         /** The plaintext length of the current frame. Aeron's poller keeps passing the length of the encrypted datagram. */
@@ -217,7 +226,7 @@ final class Endpoints
             final AtomicCounter status,
             final MediaDriver.Context context)
         {
-            super(channel, dispatcher, status, context);
+            super(recovery, channel, dispatcher, status, context);
         }
 
         @Override

@@ -322,6 +322,15 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
     }
 
     @Override
+    void onTimerPending()
+    {
+        if (isOnBorrowerThread())
+        {
+            borrower.expects();
+        }
+    }
+
+    @Override
     long burst()
     {
         return isOnBorrowerThread() ? borrowerRunCount.getPlain() : NO_BURST;

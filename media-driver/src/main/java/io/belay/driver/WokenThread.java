@@ -105,6 +105,12 @@ public final class WokenThread extends DriverSocketListener implements IdleStrat
         sleeper().deferWakeUps();
     }
 
+    @Override
+    void onTimerPending()
+    {
+        sleeper().expects();
+    }
+
     private IdleStrategy strategy()
     {
         return null == directory ? backoff : sleeper();

@@ -1,0 +1,122 @@
+package io.belay.driver;
+
+/**
+ * Keeps the bytes that a stream has in the network within its {@link CongestionWindow}. Not thread-safe.
+ * <p>
+ * Aeron's status messages do not tell that number, because they report what the subscriber has consumed. The sender therefore
+ * puts numbered RTT requests between its data, to which every Aeron receiver replies. A reply shows that everything before the
+ * request has either arrived or been lost.
+ */
+final class BytesInFlight
+{
+    private static final int REQUESTS_MAX = 128;
+    private static final long SPACING_BYTES_MIN = 4 << 10;
+    private static final long SPACING_BYTES_MAX = 64 << 10;
+    private static final long RETRY_NS_MIN = 1_000_000;
+    /** Without replies, one window is sent per timeout, until Aeron's flow control stops the stream. */
+    private static final long TIMEOUT_NS_MIN = 200_000_000;
+
+    private final CongestionWindow window = new CongestionWindow();
+    private final long[] requestTimesNs = new long[REQUESTS_MAX];
+    private final long[] requestSentBytes = new long[REQUESTS_MAX];
+    private long sentBytes;
+    private long deliveredBytes;
+    private long lastRequest;
+    private long lastReply;
+    /** The latest request that was sent when all earlier ones had been answered. */
+    private long firstRequestOfFlight;
+    private long lastReplyNs;
+    private long activityNs;
+    private long rttNs;
+    private long retryNs = RETRY_NS_MIN;
+    private long roundEndRequest;
+    private long roundStartBytes;
+
+    /** Returns the latest round-trip time, or 0 if there is none. */
+    long rttNs()
+    {
+        return rttNs;
+    }
+
+    /** Returns whether a datagram may be sent. Retransmissions may exceed the window, so that they precede new data. */
+    boolean admits(final boolean isRetransmission, final long nowNs)
+    {
+        if (nowNs - activityNs > TIMEOUT_NS_MIN + 4 * rttNs)
+        {
+            deliveredBytes = sentBytes;
+        }
+
+        return sentBytes - deliveredBytes < window.bytes() + (isRetransmission ? window.bytes() / 2 : 0);
+    }
+
+    /** Counts a datagram. Returns whether a request must follow it. */
+    boolean onSent(final long position, final int length, final boolean isRetransmission, final long nowNs)
+    {
+        sentBytes += length;
+        activityNs = nowNs;
+        window.onSent(position, length, isRetransmission, sentBytes - deliveredBytes);
+        final long spacingBytesMax = Math.max(SPACING_BYTES_MAX, 4 * window.bytes() / REQUESTS_MAX);
+
+        return sentBytes - requestSentBytes[index(lastRequest)] >=
+            Math.max(SPACING_BYTES_MIN, Math.min(window.bytes() / 8, spacingBytesMax));
+    }
+
+    /** Returns whether a stream that waits for the window must send another request, because the replies may have been lost. */
+    boolean pollRetry(final long nowNs)
+    {
+        final boolean isDue = nowNs - requestTimesNs[index(lastRequest)] >= retryNs;
+        retryNs = isDue ? Math.min(2 * retryNs, TIMEOUT_NS_MIN) : retryNs;
+
+        return isDue;
+    }
+
+    /** Records a request, and returns its number. */
+    long nextRequest(final long nowNs)
+    {
+        firstRequestOfFlight = lastReply == lastRequest ? lastRequest + 1 : firstRequestOfFlight;
+        lastRequest++;
+        requestTimesNs[index(lastRequest)] = nowNs;
+        requestSentBytes[index(lastRequest)] = sentBytes;
+
+        return lastRequest;
+    }
+
+    void onReply(final long request, final long nowNs)
+    {
+        if (request > lastRequest || request <= Math.max(0, lastRequest - REQUESTS_MAX) || request == lastReply)
+        {
+            return;
+        }
+
+        if (request < lastReply)
+        {
+            window.onReordering();
+
+            return;
+        }
+
+        rttNs = nowNs - requestTimesNs[index(request)];
+        if (request == firstRequestOfFlight)
+        {
+            window.onBaseRtt(rttNs);
+        }
+
+        window.onRtt(rttNs, 0 == lastReply ? rttNs : Math.min(rttNs, nowNs - lastReplyNs));
+        deliveredBytes = Math.max(deliveredBytes, requestSentBytes[index(request)]);
+        retryNs = RETRY_NS_MIN + 2 * rttNs;
+        lastReply = request;
+        lastReplyNs = nowNs;
+        activityNs = nowNs;
+        if (request >= roundEndRequest)
+        {
+            window.onRoundEnd(rttNs, deliveredBytes - roundStartBytes);
+            roundEndRequest = lastRequest + 1;
+            roundStartBytes = deliveredBytes;
+        }
+    }
+
+    private static int index(final long request)
+    {
+        return (int)(request & (REQUESTS_MAX - 1));
+    }
+}

@@ -1,0 +1,143 @@
+package io.belay.driver;
+
+/**
+ * Computes how many bytes of a stream may be in the network. The window is adjusted once per round trip. It shrinks if the stream
+ * keeps a queue of more than a few milliseconds, or loses more than an eighth of its data. Less loss is taken to be random, so
+ * sending more slowly would not reduce it. The window grows only while it limits the stream. Not thread-safe.
+ */
+final class CongestionWindow
+{
+    private static final long BYTES_MIN = 16 << 10;
+    private static final long BYTES_INITIAL = 64 << 10;
+    private static final long QUEUE_NS = 2_000_000;
+    /** A loss rate is computed from at least this much data. */
+    private static final long LOSS_SAMPLE_BYTES = 64 << 10;
+    private static final double LOSS_RATE_MAX = 0.125;
+    /** The growth per round trip, as a share of the window. It starts low after a decrease, and accelerates up to doubling. */
+    private static final double GROWTH_MIN = 0.03;
+    private static final double GROWTH_ACCELERATION = 1.125;
+    /** A long link has few round trips per second, so its growth additionally doubles in about this time. */
+    private static final double GROWTH_DOUBLING_NS = 100_000_000;
+    private static final double GROWTH_NEAR_CONGESTION_MAX = 0.125;
+    private static final int ROUNDS_AFTER_REORDERING = 8;
+
+    private long bytes = BYTES_INITIAL;
+    private long baseRttNs = Long.MAX_VALUE;
+    private double growth = 1;
+    private int reorderedRoundsLeft;
+    private long sentBytes;
+    private long lostBytes;
+    private long sentPosition;
+    /** Loss before this position is due to a window that has since been decreased. */
+    private long lossPosition;
+    private long bytesAtLoss;
+
+    private long roundRttNs = Long.MAX_VALUE;
+    private long roundSilenceNs;
+    private long roundFlightBytes;
+
+    long bytes()
+    {
+        return bytes;
+    }
+
+    void onSent(final long position, final int length, final boolean isRetransmission, final long flightBytes)
+    {
+        sentPosition = Math.max(sentPosition, position + length);
+        roundFlightBytes = Math.max(roundFlightBytes, flightBytes);
+        if (!isRetransmission)
+        {
+            sentBytes += length;
+        }
+        else if (position >= lossPosition)
+        {
+            lostBytes += length;
+        }
+    }
+
+    /**
+     * Records a round-trip time.
+     *
+     * @param silenceNs the part of it since the previous reply.
+     */
+    void onRtt(final long rttNs, final long silenceNs)
+    {
+        baseRttNs = Math.min(baseRttNs, rttNs);
+        roundRttNs = Math.min(roundRttNs, rttNs);
+        roundSilenceNs = Math.max(roundSilenceNs, silenceNs);
+    }
+
+    /** Records a round-trip time that this stream's own data has not lengthened. The route may have changed since the last. */
+    void onBaseRtt(final long rttNs)
+    {
+        baseRttNs = rttNs;
+    }
+
+    /** Suspends the use of round-trip times. They do not measure a queue if datagrams overtake each other. */
+    void onReordering()
+    {
+        reorderedRoundsLeft = ROUNDS_AFTER_REORDERING;
+    }
+
+    /** Adjusts the window at the end of a round trip, in which the given number of bytes have left the network. */
+    void onRoundEnd(final long rttNs, final long deliveredBytes)
+    {
+        // A queue delays replies but delivers them steadily. Silence means that one of the drivers did not run, for example
+        // during an fsync, and a smaller window would then only reduce the throughput.
+        final long rttLimitNs =
+            reorderedRoundsLeft > 0 ? Long.MAX_VALUE : baseRttNs + baseRttNs / 4 + QUEUE_NS + 2 * roundSilenceNs;
+        final double lossRate = (double)lostBytes / Math.max(sentBytes, LOSS_SAMPLE_BYTES);
+        if (lossRate > LOSS_RATE_MAX)
+        {
+            bytesAtLoss = bytes;
+            decrease(1 - LOSS_RATE_MAX - lossRate);
+            lossPosition = sentPosition;
+        }
+        else if (roundRttNs > rttLimitNs)
+        {
+            onQueue(rttLimitNs);
+        }
+        else if (rttNs <= rttLimitNs && roundFlightBytes >= bytes && deliveredBytes >= bytes / 2)
+        {
+            increase(lossRate > LOSS_RATE_MAX / 2 || rttNs - baseRttNs > (rttLimitNs - baseRttNs) / 2);
+        }
+
+        if (lossRate > LOSS_RATE_MAX || sentBytes >= LOSS_SAMPLE_BYTES)
+        {
+            sentBytes = 0;
+            lostBytes = 0;
+        }
+
+        reorderedRoundsLeft = Math.max(0, reorderedRoundsLeft - 1);
+        roundRttNs = Long.MAX_VALUE;
+        roundSilenceNs = 0;
+        roundFlightBytes = 0;
+    }
+
+    private void onQueue(final long rttLimitNs)
+    {
+        if (BYTES_MIN == bytes)
+        {
+            baseRttNs = roundRttNs; // The delay is not this stream's: the route has changed, or other traffic fills the queue.
+            growth = 1;
+        }
+        else
+        {
+            decrease((double)rttLimitNs / roundRttNs);
+        }
+    }
+
+    private void increase(final boolean isNearCongestion)
+    {
+        final boolean isLimitKnown = bytes <= bytesAtLoss && 0 == reorderedRoundsLeft; // Reordering can look like loss.
+        growth *= GROWTH_ACCELERATION + (isLimitKnown ? 0 : roundRttNs / GROWTH_DOUBLING_NS);
+        growth = Math.min(growth, isNearCongestion ? GROWTH_NEAR_CONGESTION_MAX : 1);
+        bytes += (long)(bytes * growth);
+    }
+
+    private void decrease(final double factor)
+    {
+        bytes = Math.max(BYTES_MIN, (long)(bytes * Math.max(0.5, factor)));
+        growth = GROWTH_MIN;
+    }
+}

@@ -1,0 +1,222 @@
+package io.belay.driver;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.function.ToIntFunction;
+
+import io.aeron.driver.FlowControl;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.ErrorFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.AtomicCounter;
+import org.agrona.concurrent.status.CountersManager;
+
+/**
+ * The sender's side of {@link LossRecovery}, for one publication. It wraps the publication's flow control without changing it,
+ * because Aeron calls that in each duty cycle in which the publication has sent nothing. Aeron's conductor initializes and closes
+ * it, and the sender calls all other methods.
+ */
+final class PublicationControl implements FlowControl
+{
+    private static final int SHORT_DATAGRAM_BYTES = 1024;
+
+    private final FlowControl flowControl;
+    private final ProbeFrames frames;
+    private final DriverSocketListener listener;
+    private final Runnable onClose;
+    private final TailLossProbe probe = new TailLossProbe();
+    private final BytesInFlight flight = new BytesInFlight();
+    private ToIntFunction<ByteBuffer> socket;
+    private NanoClock clock;
+    private AtomicCounter shortSends;
+    private int sessionId;
+    private int streamId;
+    private int initialTermId;
+    private int termBits;
+    private long sentPosition;
+    private boolean isBlocked;
+    private boolean isIdle;
+    private boolean hasNakScheduler;
+
+    PublicationControl(
+        final FlowControl flowControl, final ProbeFrames frames, final DriverSocketListener listener, final Runnable onClose)
+    {
+        this.flowControl = flowControl;
+        this.frames = frames;
+        this.listener = listener;
+        this.onClose = onClose;
+    }
+
+    @Override
+    public void initialize(
+        final MediaDriver.Context context,
+        final CountersManager counters,
+        final UdpChannel channel,
+        final int streamId,
+        final int sessionId,
+        final long registrationId,
+        final int initialTermId,
+        final int termLength)
+    {
+        flowControl.initialize(context, counters, channel, streamId, sessionId, registrationId, initialTermId, termLength);
+        this.sessionId = sessionId;
+        this.streamId = streamId;
+        this.initialTermId = initialTermId;
+        termBits = LogBufferDescriptor.positionBitsToShift(termLength);
+        clock = context.senderCachedNanoClock();
+        shortSends = context.systemCounters().get(SystemCounterDescriptor.SHORT_SENDS);
+    }
+
+    /** Sets the function that sends a datagram and returns the number of bytes sent. */
+    void attach(final ToIntFunction<ByteBuffer> value)
+    {
+        socket = value;
+    }
+
+    /** Sends a datagram with data, unless the congestion window is full. Returns the number of bytes sent. */
+    int send(final DataHeaderFlyweight header, final ByteBuffer datagram)
+    {
+        final long nowNs = clock.nanoTime();
+        final int length = datagram.remaining();
+        final long position = LogBufferDescriptor.computePosition(header.termId(), header.termOffset(), termBits, initialTermId);
+        final boolean isRetransmission = position < sentPosition;
+        if (!flight.admits(isRetransmission, nowNs))
+        {
+            isBlocked = true;
+            shortSends.decrement(); // Aeron is about to count a short send, which would suggest that the socket's buffer is full.
+
+            return 0;
+        }
+
+        final int sentLength = socket.applyAsInt(datagram);
+        if (sentLength == length)
+        {
+            // Single short messages on a link without loss are not counted, so that no RTT request delays them.
+            final boolean isCounted = !isIdle || length > SHORT_DATAGRAM_BYTES || probe.hasRecentLoss();
+            if (isCounted && flight.onSent(position, length, isRetransmission, nowNs))
+            {
+                requestRtt(nowNs);
+            }
+
+            if (!isRetransmission)
+            {
+                isIdle = false;
+                sentPosition = position + length;
+                probe.onData(nowNs);
+            }
+        }
+
+        return sentLength;
+    }
+
+    @Override
+    public long onIdle(final long nowNs, final long senderLimit, final long senderPosition, final boolean isEos)
+    {
+        if (isBlocked && flight.pollRetry(nowNs))
+        {
+            requestRtt(nowNs);
+        }
+        else if (!isBlocked && probe.poll(nowNs))
+        {
+            socket.applyAsInt(frames.heartbeat(sessionId, streamId,
+                LogBufferDescriptor.computeTermIdFromPosition(senderPosition, termBits, initialTermId),
+                (int)senderPosition & ((1 << termBits) - 1)));
+        }
+
+        if (isBlocked || probe.isPending())
+        {
+            listener.onTimerPending();
+        }
+
+        isIdle = !isBlocked;
+        isBlocked = false;
+
+        return flowControl.onIdle(nowNs, senderLimit, senderPosition, isEos);
+    }
+
+    private void requestRtt(final long nowNs)
+    {
+        socket.applyAsInt(frames.rttRequest(sessionId, streamId, flight.nextRequest(nowNs)));
+    }
+
+    void onRttMeasurement(final RttMeasurementFlyweight frame)
+    {
+        if (0 == (frame.flags() & RttMeasurementFlyweight.REPLY_FLAG))
+        {
+            flight.onReply(frame.echoTimestampNs(), clock.nanoTime());
+        }
+        else
+        {
+            hasNakScheduler |= ImageControl.RECEPTION_DELTA_MARK == frame.receptionDelta();
+        }
+    }
+
+    /**
+     * Records a NAK, and returns for how long repetitions of it must be ignored. A {@link NakScheduler} repeats a NAK only if
+     * that is necessary, whereas Aeron's own receiver repeats it every 100 microseconds.
+     */
+    long onNak(final long lingerNsMin)
+    {
+        probe.onLoss(clock.nanoTime());
+
+        return hasNakScheduler ? 0 : Math.max(lingerNsMin, flight.rttNs() + flight.rttNs() / 4);
+    }
+
+    @Override
+    public long onStatusMessage(
+        final StatusMessageFlyweight message,
+        final InetSocketAddress receiver,
+        final long senderLimit,
+        final int initialTermId,
+        final int positionBitsToShift,
+        final long nowNs)
+    {
+        return flowControl.onStatusMessage(message, receiver, senderLimit, initialTermId, positionBitsToShift, nowNs);
+    }
+
+    @Override
+    public void onTriggerSendSetup(final StatusMessageFlyweight message, final InetSocketAddress receiver, final long nowNs)
+    {
+        hasNakScheduler = false; // The receiver has restarted, possibly as another release.
+        flowControl.onTriggerSendSetup(message, receiver, nowNs);
+    }
+
+    @Override
+    public long onSetup(
+        final SetupFlyweight setup, final long senderLimit, final long senderPosition, final int positionBits, final long nowNs)
+    {
+        return flowControl.onSetup(setup, senderLimit, senderPosition, positionBits, nowNs);
+    }
+
+    @Override
+    public void onError(final ErrorFlyweight error, final InetSocketAddress receiver, final long nowNs)
+    {
+        flowControl.onError(error, receiver, nowNs);
+    }
+
+    @Override
+    public boolean hasRequiredReceivers()
+    {
+        return flowControl.hasRequiredReceivers();
+    }
+
+    @Override
+    public int maxRetransmissionLength(final int termOffset, final int resendLength, final int termLength, final int mtuLength)
+    {
+        return flowControl.maxRetransmissionLength(termOffset, resendLength, termLength, mtuLength);
+    }
+
+    @Override
+    public void close()
+    {
+        onClose.run();
+        flowControl.close();
+    }
+}
