@@ -98,7 +98,10 @@ public abstract class FileReceiver<F extends IncomingFile>
         else if (chunkOffset == nextOffset && (length > 0 || 0 == file.totalLength()))
         {
             file.append(buffer, offset, length);
+            final long chunkNs = nowNs - progressNs;
             progress(nowNs);
+            // A retry discards the chunks that are on their way, so it must not be caused by a link that is merely slow.
+            retryNs = Math.max(retryNs, Math.min(4 * chunkNs, config.retryMaxNs()));
             hasReceivedSinceRequest = true;
             if (file.length() == file.totalLength())
             {

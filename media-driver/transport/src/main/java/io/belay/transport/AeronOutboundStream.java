@@ -24,6 +24,7 @@ final class AeronOutboundStream implements OutboundStream
     private final Aeron aeron;
     private final BufferClaim claim = new BufferClaim();
     private final FragmentedClaim longClaim;
+    private final BacklogLimit backlog = new BacklogLimit();
     private final Sleeper sleeper;
     private final Sleeper driverThread;
     private final int sourceId;
@@ -190,6 +191,7 @@ final class AeronOutboundStream implements OutboundStream
             return false;
         }
 
+        backlog.onWindow(publication.availableWindow());
         final long startPosition = publication.position();
         long result = Publication.ADMIN_ACTION;
         for (int i = 0; Publication.ADMIN_ACTION == result && i < ADMIN_ACTION_ATTEMPTS; i++)
@@ -206,6 +208,24 @@ final class AeronOutboundStream implements OutboundStream
         onPublished();
 
         return true;
+    }
+
+    @Override
+    public boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (publication.isClosed() ||
+            backlog.admits(length, publication.position(), publication.positionLimit(), System.nanoTime()))
+        {
+            return offer(buffer, offset, length);
+        }
+
+        if (null != sleeper)
+        {
+            sleeper.needsDriver(route);
+            sleeper.expects();
+        }
+
+        return false;
     }
 
     @Override

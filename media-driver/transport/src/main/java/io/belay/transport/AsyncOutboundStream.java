@@ -105,6 +105,12 @@ final class AsyncOutboundStream implements OutboundStream
     }
 
     @Override
+    public boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return isOpen() && opened.offerBulk(buffer, offset, length);
+    }
+
+    @Override
     public int claimLengthMax()
     {
         return requireOpen().claimLengthMax();

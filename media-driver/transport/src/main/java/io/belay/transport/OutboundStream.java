@@ -73,6 +73,20 @@ public interface OutboundStream extends AutoCloseable
     boolean offer(DirectBuffer buffer, int offset, int length);
 
     /**
+     * Like {@link #offer}, for a bulk transfer that shares the stream with urgent messages. It is back pressured as soon as
+     * enough data is waiting to keep the link busy, so that those messages are neither refused nor delayed for long.
+     *
+     * @param buffer the buffer that contains the message.
+     * @param offset the offset of the message in the buffer.
+     * @param length the length of the message in bytes.
+     * @return false if the message must be offered again later.
+     */
+    default boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return offer(buffer, offset, length);
+    }
+
+    /**
      * Returns the maximum length of a message for {@link #claim}, in bytes.
      */
     int claimLengthMax();

@@ -53,10 +53,10 @@ public final class WalPublisher
         return stream.messageLengthMax();
     }
 
-    /** Resends a stored entry, byte for byte. */
+    /** Resends a stored entry, byte for byte, leaving room for live entries. */
     boolean resend(final DirectBuffer buffer, final int offset, final int length)
     {
-        return stream.offer(buffer, offset, length);
+        return stream.offerBulk(buffer, offset, length);
     }
 
     /** Returns the maximum length of an entry that this owner may write. */

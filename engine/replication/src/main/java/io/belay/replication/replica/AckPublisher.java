@@ -276,7 +276,7 @@ public final class AckPublisher implements ReplicaOutput
     {
         final Owner owner = owners.get(ownerNodeId);
 
-        return null == owner || owner.stream.offer(buffer, offset, length);
+        return null == owner || owner.stream.offerBulk(buffer, offset, length);
     }
 
     @Override

@@ -153,6 +153,7 @@ final class TailSender
         }
 
         final Request request = requests.get(0);
+        final long position = request.nextPosition();
         try
         {
             if (!request.isWanted() || !request.work())
@@ -166,7 +167,7 @@ final class TailSender
             onFailed.accept(request.market, ex);
         }
 
-        return 1;
+        return request.isBackPressured && position == request.nextPosition() ? 0 : 1;
     }
 
     private void end(final int index)
