@@ -13,6 +13,8 @@ final class BytesInFlight
     private static final long SPACING_BYTES_MIN = 4 << 10;
     private static final long SPACING_BYTES_MAX = 64 << 10;
     private static final long RETRY_NS_MIN = 1_000_000;
+    /** A sleeping sender runs only once per millisecond, so pacing must allow bursts. */
+    private static final long BURST_NS = 2_000_000;
     /** Without replies, one window is sent per timeout, until Aeron's flow control stops the stream. */
     private static final long TIMEOUT_NS_MIN = 200_000_000;
 
@@ -27,6 +29,7 @@ final class BytesInFlight
     private long firstRequestOfFlight;
     private long lastReplyNs;
     private long activityNs;
+    private long pacedUntilNs;
     private long rttNs;
     private long retryNs = RETRY_NS_MIN;
     private long roundEndRequest;
@@ -46,15 +49,34 @@ final class BytesInFlight
             deliveredBytes = sentBytes;
         }
 
-        return sentBytes - deliveredBytes < window.bytes() + (isRetransmission ? window.bytes() / 2 : 0);
+        final long freeBytes = window.bytes() - (sentBytes - deliveredBytes);
+        if (isRetransmission)
+        {
+            return freeBytes + window.bytes() / 2 > 0 && pacingLeadNs(nowNs) <= 2 * BURST_NS + rttNs / 8;
+        }
+
+        final boolean isAdmitted = freeBytes > 0 && pacingLeadNs(nowNs) <= BURST_NS;
+        if (!isAdmitted)
+        {
+            window.onBlocked(freeBytes > 0);
+        }
+
+        return isAdmitted;
+    }
+
+    /** Returns by how much the stream is ahead of an even rate. */
+    private long pacingLeadNs(final long nowNs)
+    {
+        return 0 == sentBytes ? 0 : Math.max(0, pacedUntilNs - nowNs);
     }
 
     /** Counts a datagram. Returns whether a request must follow it. */
     boolean onSent(final long position, final int length, final boolean isRetransmission, final long nowNs)
     {
+        pacedUntilNs = nowNs + pacingLeadNs(nowNs) + window.pacingNs(length);
         sentBytes += length;
         activityNs = nowNs;
-        window.onSent(position, length, isRetransmission, sentBytes - deliveredBytes);
+        window.onSent(position, length, isRetransmission);
         final long spacingBytesMax = Math.max(SPACING_BYTES_MAX, 4 * window.bytes() / REQUESTS_MAX);
 
         return sentBytes - requestSentBytes[index(lastRequest)] >=

@@ -34,17 +34,33 @@ final class CongestionWindow
 
     private long roundRttNs = Long.MAX_VALUE;
     private long roundSilenceNs;
-    private long roundFlightBytes;
+    private boolean wasBlockedInRound;
+    private boolean wasPacedInRound;
 
     long bytes()
     {
         return bytes;
     }
 
-    void onSent(final long position, final int length, final boolean isRetransmission, final long flightBytes)
+    /**
+     * Returns the time that a datagram occupies if the window is spread over most of a round trip. That is needed on a long link
+     * whose queue cannot hold a whole window. Until a queue has overflowed, the result is 0.
+     */
+    long pacingNs(final int length)
+    {
+        return 0 == bytesAtLoss ? 0 : 3 * baseRttNs * length / (4 * bytes);
+    }
+
+    /** Records that a datagram has had to wait, for the window or only because of pacing. */
+    void onBlocked(final boolean isPaced)
+    {
+        wasPacedInRound |= isPaced;
+        wasBlockedInRound = true;
+    }
+
+    void onSent(final long position, final int length, final boolean isRetransmission)
     {
         sentPosition = Math.max(sentPosition, position + length);
-        roundFlightBytes = Math.max(roundFlightBytes, flightBytes);
         if (!isRetransmission)
         {
             sentBytes += length;
@@ -97,7 +113,7 @@ final class CongestionWindow
         {
             onQueue(rttLimitNs);
         }
-        else if (rttNs <= rttLimitNs && roundFlightBytes >= bytes && deliveredBytes >= bytes / 2)
+        else if (rttNs <= rttLimitNs && wasBlockedInRound && (wasPacedInRound || deliveredBytes >= bytes / 2))
         {
             increase(lossRate > LOSS_RATE_MAX / 2 || rttNs - baseRttNs > (rttLimitNs - baseRttNs) / 2);
         }
@@ -111,7 +127,8 @@ final class CongestionWindow
         reorderedRoundsLeft = Math.max(0, reorderedRoundsLeft - 1);
         roundRttNs = Long.MAX_VALUE;
         roundSilenceNs = 0;
-        roundFlightBytes = 0;
+        wasBlockedInRound = false;
+        wasPacedInRound = false;
     }
 
     private void onQueue(final long rttLimitNs)

@@ -132,7 +132,7 @@ final class LossRecovery
             final PublicationControl control = recovery.publicationsById.remove(publication.subscribableRegistrationId());
             if (null != control)
             {
-                control.attach(this::transmit);
+                control.attach(this);
                 controls.put(compoundKey(publication.sessionId(), publication.streamId()), control);
             }
         }

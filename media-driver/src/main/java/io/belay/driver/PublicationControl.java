@@ -2,7 +2,6 @@ package io.belay.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.function.ToIntFunction;
 
 import io.aeron.driver.FlowControl;
 import io.aeron.driver.MediaDriver;
@@ -33,7 +32,7 @@ final class PublicationControl implements FlowControl
     private final Runnable onClose;
     private final TailLossProbe probe = new TailLossProbe();
     private final BytesInFlight flight = new BytesInFlight();
-    private ToIntFunction<ByteBuffer> socket;
+    private LossRecovery.SendingSocket socket;
     private NanoClock clock;
     private AtomicCounter shortSends;
     private int sessionId;
@@ -74,8 +73,7 @@ final class PublicationControl implements FlowControl
         shortSends = context.systemCounters().get(SystemCounterDescriptor.SHORT_SENDS);
     }
 
-    /** Sets the function that sends a datagram and returns the number of bytes sent. */
-    void attach(final ToIntFunction<ByteBuffer> value)
+    void attach(final LossRecovery.SendingSocket value)
     {
         socket = value;
     }
@@ -95,7 +93,7 @@ final class PublicationControl implements FlowControl
             return 0;
         }
 
-        final int sentLength = socket.applyAsInt(datagram);
+        final int sentLength = socket.transmit(datagram);
         if (sentLength == length)
         {
             // Single short messages on a link without loss are not counted, so that no RTT request delays them.
@@ -125,7 +123,7 @@ final class PublicationControl implements FlowControl
         }
         else if (!isBlocked && probe.poll(nowNs))
         {
-            socket.applyAsInt(frames.heartbeat(sessionId, streamId,
+            socket.transmit(frames.heartbeat(sessionId, streamId,
                 LogBufferDescriptor.computeTermIdFromPosition(senderPosition, termBits, initialTermId),
                 (int)senderPosition & ((1 << termBits) - 1)));
         }
@@ -143,7 +141,7 @@ final class PublicationControl implements FlowControl
 
     private void requestRtt(final long nowNs)
     {
-        socket.applyAsInt(frames.rttRequest(sessionId, streamId, flight.nextRequest(nowNs)));
+        socket.transmit(frames.rttRequest(sessionId, streamId, flight.nextRequest(nowNs)));
     }
 
     void onRttMeasurement(final RttMeasurementFlyweight frame)

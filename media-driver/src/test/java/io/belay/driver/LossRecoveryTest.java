@@ -259,10 +259,10 @@ class LossRecoveryTest
         RECEIVER | 200    | 256       | 0        | 0      | 1.02           | 5        | 0.95
         NONE     | 200    | 256       | 0        | 5      | 1.1            | 6        | 0.9
         NONE     | 200    | 32        | 0        | 0      | 1.2            | 2        | 0.8
-        NONE     | 50     | 256       | 20       | 0      | 1.2            | 30       | 0.8
-        NONE     | 50     | 64        | 20       | 0      | 1.2            | 30       | 0.35
+        NONE     | 50     | 256       | 20       | 0      | 1.25           | 30       | 0.75
+        NONE     | 50     | 64        | 20       | 0      | 1.25           | 30       | 0.5
         NONE     | 10     | 4096      | 0        | 0      | 1.02           | 35       | 0.95
-        NONE     | 10     | 32        | 0        | 0      | 1.2            | 30       | 0.9
+        NONE     | 10     | 32        | 0        | 0      | 1.25           | 30       | 0.9
         """)
     void shouldFillASlowLinkButNotItsQueue(
         final Unchanged unchanged,

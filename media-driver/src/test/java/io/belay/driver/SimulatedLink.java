@@ -2,6 +2,7 @@ package io.belay.driver;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
@@ -39,8 +40,8 @@ final class SimulatedLink implements AutoCloseable
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final Random random = new Random(Long.getLong("belay.test.seed", 1));
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(1 << 16);
-    private final InetSocketAddress relayAddress = new InetSocketAddress("127.0.0.1", UdpPorts.free());
-    private final InetSocketAddress receiverAddress = new InetSocketAddress("127.0.0.1", UdpPorts.free());
+    private final InetSocketAddress relayAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), UdpPorts.free());
+    private final InetSocketAddress receiverAddress = new InetSocketAddress(InetAddress.getLoopbackAddress(), UdpPorts.free());
     private final DatagramChannel relay = DatagramChannel.open().bind(relayAddress);
     private SocketAddress senderAddress;
 
@@ -50,7 +51,7 @@ final class SimulatedLink implements AutoCloseable
         NONE, SENDER, RECEIVER, BOTH
     }
 
-    private record Packet(long dueNs, long number, byte[] bytes)
+    private record Packet(long dueNs, long number, ByteBuffer bytes)
     {
     }
 
@@ -86,7 +87,7 @@ final class SimulatedLink implements AutoCloseable
             {
                 freeNs = nowNs + queueNs() + datagram.length * 8_000L / megabits;
                 final long pathNs = random.nextInt(100) < overtakingPercent ? 0 : delayNs + random.nextLong(jitterNs + 1);
-                packets.add(new Packet(freeNs + pathNs, datagramCount, datagram));
+                packets.add(new Packet(freeNs + pathNs, datagramCount, ByteBuffer.wrap(datagram)));
             }
         }
 
@@ -94,7 +95,7 @@ final class SimulatedLink implements AutoCloseable
         {
             while (!packets.isEmpty() && packets.peek().dueNs() <= nowNs)
             {
-                relay.send(ByteBuffer.wrap(packets.remove().bytes()), to);
+                relay.send(packets.remove().bytes(), to);
             }
         }
     }

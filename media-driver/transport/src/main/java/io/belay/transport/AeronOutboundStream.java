@@ -213,7 +213,7 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (publication.isClosed() ||
+        if (publication.isClosed() || next.isNeeded() ||
             backlog.admits(length, publication.position(), publication.positionLimit(), System.nanoTime()))
         {
             return offer(buffer, offset, length);
