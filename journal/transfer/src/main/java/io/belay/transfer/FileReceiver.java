@@ -19,6 +19,7 @@ public abstract class FileReceiver<F extends IncomingFile>
     protected F file;
     /** Identifies the current request and its responses. */
     protected long session;
+    private final long firstSession;
     private FetchState state = FetchState.IDLE;
     private String source;
     private String failureReason = "";
@@ -26,6 +27,7 @@ public abstract class FileReceiver<F extends IncomingFile>
     private long requestedOffset;
     private boolean isRequestPending;
     private boolean hasReceivedSinceRequest;
+    private boolean hasEarlierResponse;
     private int failureCount;
     private int badRequestCount;
     private long progressNs;
@@ -36,6 +38,7 @@ public abstract class FileReceiver<F extends IncomingFile>
     protected FileReceiver(final ReceiverConfig config, final long firstSession)
     {
         this.config = config;
+        this.firstSession = firstSession;
         session = firstSession;
     }
 
@@ -75,9 +78,14 @@ public abstract class FileReceiver<F extends IncomingFile>
         });
     }
 
-    /** Returns whether a response belongs to the current request. */
+    /**
+     * Returns whether a response belongs to the current request. A response to an earlier request postpones the next retry,
+     * because the awaited one is queued behind it.
+     */
     protected final boolean isAwaited(final long responseSession)
     {
+        hasEarlierResponse |= responseSession - firstSession > 0 && responseSession - session < 0;
+
         return FetchState.FETCHING == state && session == responseSession;
     }
 
@@ -203,6 +211,8 @@ public abstract class FileReceiver<F extends IncomingFile>
             return 1;
         }
 
+        requestedNs = hasEarlierResponse ? nowNs : requestedNs;
+        hasEarlierResponse = false;
         if (nowNs - requestedNs >= retryNs)
         {
             backOff(nowNs);

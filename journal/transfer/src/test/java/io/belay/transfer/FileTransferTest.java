@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 import org.agrona.DirectBuffer;
@@ -43,6 +45,7 @@ class FileTransferTest
     /** The network's effect on the chunks of one window. */
     private UnaryOperator<List<Piece>> network = (pieces) -> pieces;
     private long nowNs;
+    private long pieceNs = MS;
 
     FileTransferTest()
     {
@@ -82,7 +85,7 @@ class FileTransferTest
         {
             nowNs += MS;
             doWork(nowNs);
-            final Piece piece = wire.poll();
+            final Piece piece = 0 == nowNs % pieceNs ? wire.poll() : null;
             if (null != piece && isAwaited(piece.session))
             {
                 guarded(nowNs, () -> onChunk(piece.offset, piece.bytes, 0, piece.bytes.capacity(), nowNs));
@@ -163,6 +166,19 @@ class FileTransferTest
         assertEquals(FetchState.STORED, pull.state(), pull::failureReason);
         assertArrayEquals(bytes, Files.readAllBytes(directory.resolve(PulledFile.name(bytes))));
         assertEquals(1, directory.toFile().list().length);
+    }
+
+    @Test
+    void shouldNotKeepRestartingWhenEachChunkTakesLongerThanTheRetryInterval() throws IOException
+    {
+        final Set<List<Long>> sent = new HashSet<>();
+        network = (pieces) -> pieces.stream().filter((piece) -> sent.add(List.of(piece.session, piece.offset))).toList();
+        pieceNs = 30 * MS;
+
+        pull.from("alpha");
+
+        assertWhole();
+        assertEquals(51 + WINDOW / CHUNK, sent.size(), "only the first window is sent twice");
     }
 
     @Test
