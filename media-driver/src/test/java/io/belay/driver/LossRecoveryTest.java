@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Predicate;
 
 import io.aeron.ExclusivePublication;
+import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.BufferClaim;
@@ -63,7 +64,8 @@ class LossRecoveryTest
     {
         message.putLong(0, sentCount);
         message.putLong(Long.BYTES, link.nowNs);
-        final boolean isSent = publication.offer(message, 0, length) > 0 || publication.offer(message, 0, length) > 0;
+        final long result = publication.offer(message, 0, length);
+        final boolean isSent = (Publication.ADMIN_ACTION == result ? publication.offer(message, 0, length) : result) > 0;
         sentCount += isSent ? 1 : 0;
 
         return isSent;
@@ -117,9 +119,9 @@ class LossRecoveryTest
         return (double)link.forward.byteCount / receivedCount / DATAGRAM_BYTES;
     }
 
-    private long naks()
+    private int naks()
     {
-        return link.receiver.countersReader().getCounterValue(SystemCounterDescriptor.NAK_MESSAGES_SENT.id());
+        return (int)link.receiver.countersReader().getCounterValue(SystemCounterDescriptor.NAK_MESSAGES_SENT.id());
     }
 
     private static Predicate<byte[]> first(final int count, final Predicate<byte[]> kind)
@@ -267,7 +269,7 @@ class LossRecoveryTest
     void shouldFillASlowLinkButNotItsQueue(
         final Unchanged unchanged,
         final int megabits,
-        final int queueKib,
+        final long queueKib,
         final int delayMs,
         final int lossPercent,
         final double bytesPerByteMax,
