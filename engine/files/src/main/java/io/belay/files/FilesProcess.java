@@ -65,6 +65,7 @@ public final class FilesProcess implements AutoCloseable
         {
             coldWriter = new ColdWriter(config, node, driverDirectory, store, rateLimiter, filesBackup, log);
             workers.addAll(coldWriter.workers());
+            workers.add(new SupervisedWorker("journal repair", new NodeRepairSession(config.coldTier(), node), log));
         }
 
         if (!config.market().isEmpty())

@@ -61,7 +61,7 @@ public record CycleReplacement(JournalPaths paths, Disk disk)
             {
                 final int cycle = CycleName.parse(path, INFIX + CycleName.SUMMARY_SUFFIX);
                 final Path file = CycleName.file(directory, cycle);
-                final CycleSummary summary = cycle < 0 ? null : SummaryFile.read(staged(file));
+                final CycleSummary summary = -1 == cycle ? null : SummaryFile.read(staged(file));
                 if (null != summary && summary.lastSequence() >= RetentionMarker.read(paths).sequence())
                 {
                     complete(file);

@@ -248,6 +248,7 @@ public final class JournalOpener
             disk.fsyncDirectory(paths.cycles());
         }
 
+        OldestSummaries.restore(cycles, disk);
         cycles.add(new Cycle(writer.path(), writer.cycle(), lastSequence() + 1, null));
         catalog.replaceAll(cycles);
         catalog.setClientsCycle(scan.clientsCycle());

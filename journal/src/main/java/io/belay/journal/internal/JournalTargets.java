@@ -191,7 +191,8 @@ final class JournalTargets
         public void onDamaged(final String problem, final long nowMs) throws IOException
         {
             journal.sealer().requestClientsFile();
-            final List<Cycle> cycles = catalog.all().stream().filter((each) -> each.cycle() <= cycle.cycle()).toList();
+            final List<Cycle> cycles =
+                catalog.all().stream().filter((each) -> each.firstSequence() <= cycle.firstSequence()).toList();
             if (1 == catalog.firstSequence() && (long)cycles.size() * journal.config().cycleBytes() <= REPLAY_BYTES_MAX)
             {
                 replayed = SealedMarkets.at(cycles, cycles.size() - 1);

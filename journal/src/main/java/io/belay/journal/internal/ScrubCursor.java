@@ -25,12 +25,12 @@ final class ScrubCursor
     final Set<Long> knownSnapshots = new TreeSet<>();
     volatile long passStartMs;
     volatile long passEndMs;
-    /** The last cycle that the current pass has verified. */
-    int passCycle;
+    /** The last cycle that the current pass has verified. This and the next two fields give a cycle's first sequence. */
+    long passSequence;
     /** The cycle with which the current pass ends, or -1 between passes. */
-    int passLastCycle = -1;
+    long passLastSequence = -1;
     /** The cycles after this one are new. */
-    int newestCycle;
+    long newestSequence;
 
     private final JournalStorage storage;
     private final Path path;
@@ -53,9 +53,9 @@ final class ScrubCursor
         {
             passStartMs = saved[1];
             passEndMs = saved[2];
-            passCycle = (int)saved[3];
-            passLastCycle = (int)saved[4];
-            newestCycle = (int)saved[5];
+            passSequence = saved[3];
+            passLastSequence = saved[4];
+            newestSequence = saved[5];
             for (int i = 0; i < saved.length - FIXED_NUMBERS; i++)
             {
                 final Set<Long> set = i < saved[6] ? suspectCycles : i < saved[6] + saved[7] ? dueSnapshots : knownSnapshots;
@@ -73,7 +73,7 @@ final class ScrubCursor
     void save() throws IOException
     {
         final long[] numbers = LongStream.concat(
-            LongStream.of(storage.journalId(), passStartMs, passEndMs, passCycle, passLastCycle, newestCycle,
+            LongStream.of(storage.journalId(), passStartMs, passEndMs, passSequence, passLastSequence, newestSequence,
                 suspectCycles.size(), dueSnapshots.size()),
             Stream.of(suspectCycles, dueSnapshots, knownSnapshots).flatMap(Set::stream).mapToLong(Long::longValue)).toArray();
         if (!Arrays.equals(numbers, saved))

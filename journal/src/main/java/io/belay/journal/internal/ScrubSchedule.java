@@ -53,18 +53,18 @@ final class ScrubSchedule
         listed = snapshots.all();
         final Set<Long> ids = listed.stream().map(ScrubCursor::idOf).collect(Collectors.toSet());
         final boolean isFirstPass = 0 == cursor.passStartMs;
-        if (cursor.passLastCycle < 0 && (isFirstPass || Math.abs(nowMs - cursor.passStartMs) >= intervalMs))
+        if (cursor.passLastSequence < 0 && (isFirstPass || Math.abs(nowMs - cursor.passStartMs) >= intervalMs))
         {
             if (isFirstPass)
             {
                 cursor.knownSnapshots.addAll(ids);
-                cursor.newestCycle =
-                    catalog.all().stream().filter((cycle) -> null != cycle.summary()).mapToInt(Cycle::cycle).max().orElse(0);
+                cursor.newestSequence = catalog.all().stream().filter((cycle) -> null != cycle.summary())
+                    .mapToLong(Cycle::firstSequence).max().orElse(0);
             }
 
             cursor.passStartMs = nowMs;
-            cursor.passCycle = -1;
-            cursor.passLastCycle = cursor.newestCycle;
+            cursor.passSequence = -1;
+            cursor.passLastSequence = cursor.newestSequence;
             cursor.dueSnapshots.addAll(cursor.knownSnapshots);
         }
 
@@ -91,9 +91,10 @@ final class ScrubSchedule
 
     private Task nextNewCycle()
     {
-        final Cycle cycle = sealedAfter(cursor.newestCycle);
+        final Cycle cycle = sealedAfter(cursor.newestSequence);
 
-        return null == cycle ? null : new Task(journal.of(cycle).iterator(), () -> cursor.newestCycle = cycle.cycle());
+        return null == cycle ? null :
+            new Task(journal.of(cycle).iterator(), () -> cursor.newestSequence = cycle.firstSequence());
     }
 
     private Task nextSnapshot(final ArrayDeque<StoredSnapshot> queue)
@@ -110,7 +111,7 @@ final class ScrubSchedule
 
     private Task nextOfPass(final long nowMs)
     {
-        if (cursor.passLastCycle < 0)
+        if (cursor.passLastSequence < 0)
         {
             return null;
         }
@@ -120,24 +121,24 @@ final class ScrubSchedule
             return nextSnapshot(dueSnapshots);
         }
 
-        final Cycle cycle = sealedAfter(cursor.passCycle);
-        if (null != cycle && cycle.cycle() <= cursor.passLastCycle)
+        final Cycle cycle = sealedAfter(cursor.passSequence);
+        if (null != cycle && cycle.firstSequence() <= cursor.passLastSequence)
         {
-            return new Task(journal.of(cycle).iterator(), () -> cursor.passCycle = cycle.cycle());
+            return new Task(journal.of(cycle).iterator(), () -> cursor.passSequence = cycle.firstSequence());
         }
 
         return new Task(journal.markers().iterator(), () ->
         {
-            cursor.passLastCycle = -1;
+            cursor.passLastSequence = -1;
             cursor.passEndMs = nowMs;
         });
     }
 
-    private Cycle sealedAfter(final int number)
+    private Cycle sealedAfter(final long sequence)
     {
         final List<Cycle> cycles = catalog.all();
         Cycle found = null;
-        for (int i = cycles.size() - 1; i >= 0 && cycles.get(i).cycle() > number; i--)
+        for (int i = cycles.size() - 1; i >= 0 && cycles.get(i).firstSequence() > sequence; i--)
         {
             found = null == cycles.get(i).summary() ? found : cycles.get(i);
         }

@@ -31,7 +31,7 @@ public final class Scrubber implements Agent
     /** The pause after each read of 64 KiB, which limits scrubbing to about 6 MB/s. */
     public static final long IDLE_MS = 10;
     private static final long REFRESH_MS_MIN = 100;
-    private static final long REFRESH_MS_MAX = 2_000;
+    private static final long REFRESH_MS_MAX = 1_000;
     private static final long SAVE_MS = 10_000;
 
     private final EpochClock clock;
@@ -41,6 +41,7 @@ public final class Scrubber implements Agent
     private final CycleRepairs repairs;
     private final JournalTargets journalTargets;
     private final SnapshotTargets snapshotTargets;
+    private final ColdRequester coldTier;
     private final ScrubCursor cursor;
     private final ScrubSchedule schedule;
     private final TargetVerifier verifier;
@@ -68,6 +69,7 @@ public final class Scrubber implements Agent
         repairs = new CycleRepairs(open, storage, damage);
         journalTargets = new JournalTargets(open, storage, damage, repairs);
         snapshotTargets = new SnapshotTargets(snapshots, damage);
+        coldTier = new ColdRequester(nodeDirectory, snapshots, open.disk());
         cursor = new ScrubCursor(storage);
         schedule = new ScrubSchedule(catalog, journalTargets, snapshotTargets, cursor, intervalMs);
         verifier = new TargetVerifier(storage, damage);
@@ -140,6 +142,7 @@ public final class Scrubber implements Agent
                 savedMs = nowMs;
             }
 
+            coldTier.poll(repairs.pending(), nowMs);
             problem = null;
         }
         catch (final IOException | RuntimeException ex)

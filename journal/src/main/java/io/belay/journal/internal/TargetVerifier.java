@@ -91,7 +91,7 @@ final class TargetVerifier implements AutoCloseable
             {
                 target.onDamaged(file.describeDamage(), nowMs);
             }
-            else if (failures.containsKey(target.path()) && CycleName.parse(target.path(), CycleName.SUFFIX) < 0)
+            else if (failures.containsKey(target.path()) && -1 == CycleName.parse(target.path(), CycleName.SUFFIX))
             {
                 damage.forget(target.path()); // The side file that could not be rewritten is no longer needed.
             }
@@ -128,7 +128,7 @@ final class TargetVerifier implements AutoCloseable
 
     Stream<Integer> failedCycles()
     {
-        return failures.keySet().stream().map((path) -> CycleName.parse(path, CycleName.SUFFIX)).filter((cycle) -> cycle >= 0);
+        return failures.keySet().stream().map((path) -> CycleName.parse(path, CycleName.SUFFIX)).filter((cycle) -> -1 != cycle);
     }
 
     /** Thread-safe. */

@@ -39,7 +39,7 @@ abstract class JournalCommand implements Callable<Integer>
         index = "0",
         paramLabel = "DIR",
         description = "Directory of a journal or of its node. The node may be running or stopped, and the directory may be a " +
-            "copy. It is never modified.")
+            "copy. Only 'verify --repair' modifies it.")
     private Path directory;
 
     @Override
@@ -49,6 +49,7 @@ abstract class JournalCommand implements Callable<Integer>
         final Output output = new Output(spec.commandLine().getOut());
         try
         {
+            prepare(notes);
             final int exitCode = run(open(directory), output, notes);
             output.flush();
 
@@ -111,6 +112,11 @@ abstract class JournalCommand implements Callable<Integer>
      * @throws CommandException to exit with an error message and a specific exit status.
      */
     abstract int run(JournalFiles files, Output output, PrintWriter notes) throws IOException, CommandException;
+
+    /** Runs before the journal is opened. */
+    void prepare(final PrintWriter notes) throws CommandException
+    {
+    }
 
     /** Opens a journal, given either its own directory or the directory of its node. */
     final JournalFiles open(final Path path) throws IOException, CommandException

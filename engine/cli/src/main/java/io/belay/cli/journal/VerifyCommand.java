@@ -1,23 +1,18 @@
 package io.belay.cli.journal;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
 import io.belay.cli.journal.print.EntryPrinter;
 import io.belay.cli.journal.print.Payload;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.internal.OfflineRepair;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.Finding;
 import io.belay.journal.tools.read.JournalEnd;
 import io.belay.journal.tools.verify.JournalCheck;
 import io.belay.journal.tools.verify.JournalCheckCounts;
+import io.belay.node.cli.ExitCodes;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketNames;
 import org.agrona.concurrent.SystemNanoClock;
@@ -25,15 +20,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
 /**
  * {@code belay verify}: checks the integrity of a journal.
  */
 @Command(
     name = "verify",
-    header = "Checks a journal for corruption.",
+    header = "Checks a journal for corruption, and can repair it.",
     description = {
-        "Reads a whole journal and checks its integrity. Run it regularly, because corruption in old files is otherwise found " +
-            "only when they are needed. The command only reads the files, and needs no running node.",
+        "Reads a whole journal and checks its integrity. The command needs no running node, and without --repair it only " +
+            "reads the files.",
+        "",
+        "With --repair, it first rewrites each corrupt, truncated or missing file with entries from the other node or the cold " +
+            "tier, and keeps the original in the journal's subdirectory 'damaged'. A file stays as it is unless the fetched " +
+            "entries fill its gaps exactly. An interrupted repair can be repeated.",
         "",
         "It verifies the checksum of every entry and envelope; that sequences have no gaps; that each market's positions, " +
             "txids, epochs and timestamps are in order; that no timestamp exceeds the committed upper bound (the clock " +
@@ -50,7 +56,8 @@ import picocli.CommandLine.Option;
         "0:the journal is intact",
         "2:invalid command line",
         "3:the journal is corrupt; the first corrupt location is printed",
-        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or --repair " +
+            "cannot run, for example because the node is running",
         "74:standard output cannot be written, for example because the disk is full",
         "141:standard output was closed"},
     mixinStandardHelpOptions = true)
@@ -71,6 +78,21 @@ public final class VerifyCommand extends JournalCommand
         names = "--include-superseded",
         description = "Also print each entry that supersedes others. Superseded entries are always verified and counted.")
     private boolean includeSuperseded;
+
+    @Mixin
+    private RepairOptions repairOptions = new RepairOptions();
+
+    private OfflineRepair.Result repairResult;
+
+    @Override
+    void prepare(final PrintWriter notes) throws CommandException
+    {
+        repairResult = repairOptions.run(directory(), (text) ->
+        {
+            note(notes, text);
+            notes.flush();
+        });
+    }
 
     @Override
     int run(final JournalFiles files, final Output output, final PrintWriter notes)
@@ -97,6 +119,10 @@ public final class VerifyCommand extends JournalCommand
 
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
         output.line(report(check, finding, ms));
+        if (null == finding && hasUnrepairedFiles())
+        {
+            return ExitCodes.CORRUPTION;
+        }
 
         return null == finding ? reportAbsentMarkets(notes, "the journal is intact, but", check.absentMarkets(), names, "") :
             reportCorruption(notes, finding);
@@ -121,6 +147,12 @@ public final class VerifyCommand extends JournalCommand
         line.number("unknownEntries", counts.unknown);
         line.number("tailBytes", counts.tailBytes);
         line.number("ms", ms);
+        if (null != repairResult)
+        {
+            line.number("repaired", repairResult.repaired());
+            line.number("unrepaired", repairResult.unrepaired());
+        }
+
         if (Format.JSON == format && null != finding)
         {
             line.beginObject("finding");
@@ -132,11 +164,17 @@ public final class VerifyCommand extends JournalCommand
             "\n" + JournalEnd.describeTail(counts.tailBytes) : "");
     }
 
-    private static String result(final JournalCheck check, final Finding finding)
+    /** A repair reads from the device, so it can find damage that the page cache hides from the verification. */
+    private boolean hasUnrepairedFiles()
+    {
+        return null != repairResult && repairResult.unrepaired() > 0;
+    }
+
+    private String result(final JournalCheck check, final Finding finding)
     {
         if (null == finding)
         {
-            return check.absentMarkets().isEmpty() ? "ok" : "absent-market";
+            return hasUnrepairedFiles() ? "corrupt" : check.absentMarkets().isEmpty() ? "ok" : "absent-market";
         }
 
         return Finding.Kind.NEWER_FORMAT == finding.kind() ? "newer-format" : "corrupt";

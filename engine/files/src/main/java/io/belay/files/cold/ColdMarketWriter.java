@@ -245,7 +245,7 @@ public final class ColdMarketWriter implements AutoCloseable
         return usable;
     }
 
-    private static boolean isInHistory(final MarketHistory node, final ObjectName name)
+    public static boolean isInHistory(final MarketHistory node, final ObjectName name)
     {
         final EpochChain chain = node.chain();
         final int index = chain.indexOf(name.epoch());

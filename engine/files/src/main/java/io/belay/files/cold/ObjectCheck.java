@@ -117,4 +117,10 @@ public final class ObjectCheck
 
         throw new CorruptObjectException(store, origin, "does not contain the name of its market");
     }
+
+    /** Validates the header of a snapshot object, and returns its txid. */
+    public static long snapshotTxid(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        return new SnapshotObject(store, name).head.numbers().txid();
+    }
 }
