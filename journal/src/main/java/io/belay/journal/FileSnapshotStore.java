@@ -131,7 +131,8 @@ public final class FileSnapshotStore implements SnapshotStore
         if (null == head)
         {
             throw new SnapshotException(SnapshotException.Reason.DAMAGED, "the header of the snapshot of market " +
-                MarketId.toHex(snapshot.marketId()) + " as of txid " + snapshot.txid() + " is corrupt: delete the snapshot");
+                MarketId.toHex(snapshot.marketId()) + " as of txid " + snapshot.txid() + " is corrupt. Keep it until the " +
+                "node has fetched another replica's, or you have stored a new one");
         }
 
         return head;

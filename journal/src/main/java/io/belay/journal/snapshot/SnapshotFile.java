@@ -183,7 +183,7 @@ public final class SnapshotFile implements AutoCloseable
                 if (channel.read(target, at) < 0)
                 {
                     throw new SnapshotException(SnapshotException.Reason.DAMAGED,
-                        "snapshot " + path + " ends at " + at + ": the file was truncated. Delete it");
+                        "snapshot " + path + " ends at " + at + ": the file was truncated. Keep it until it has been replaced");
                 }
             }
         }

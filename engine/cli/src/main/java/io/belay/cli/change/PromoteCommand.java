@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         "",
         "The permission to run degraded is recorded in the node's own journal. An old copy of the node's directory contains it " +
             "too, but lacks later acknowledged appends. Never start a node on such a copy. Start it on an empty directory " +
-            "instead, and it catches up from the other node."},
+            "instead, and it catches up from the other node. Keep the copy until it has."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the node is the owner",

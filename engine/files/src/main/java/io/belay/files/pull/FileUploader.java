@@ -228,7 +228,7 @@ public final class FileUploader
             }
         }
 
-        throw new IOException("delete the corrupt objects " + names.get(0) + "* in " + store);
+        throw new IOException("move the corrupt objects " + names.get(0) + "* out of " + store);
     }
 
     private boolean hasLength(final String name, final long length) throws IOException

@@ -14,7 +14,8 @@ public final class ReplicaErrorMessages
     public static final String DUPLICATE_JOURNAL_ID =
         "its journal has the same id as the local journal, so one is a copy of the other and " +
         "they count as one replica. Find out which node was given a copied directory; stop that node, move its journal " +
-        "directory away, and start it again so that it resynchronises from the other node. Leave the original in place";
+        "directory away, and start it again so that it resynchronises from the other node. Leave the original in place, " +
+        "and keep the moved directory: it may have entries that the original lacks";
 
     public static final String FOREIGN = "its journal belongs to another cluster: it was created independently of the local " +
         "journal and shares no entry with it, even if node and market names match. One of the two nodes was started on the " +

@@ -34,7 +34,7 @@ final class MarketListCheck
         if (LmdbStore.existsIn(asLaterShard))
         {
             throw wrongOrder(first, asLaterShard + " shows that market '" + first.market() + "' is not the first shard. " +
-                "If the list is correct, delete that directory");
+                "If the list is correct, move that directory away, and keep it until the store is verified");
         }
 
         if (!LmdbStore.existsIn(process.directory().resolve(first.name())) || hasSnapshot(process, first.market()))

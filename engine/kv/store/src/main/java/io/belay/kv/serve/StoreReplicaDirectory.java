@@ -314,6 +314,7 @@ final class StoreReplicaDirectory
         Files.move(directory, aside);
         logger.accept("the replica in " + directory + " " + reason +
             ". Rebuilding it from the newest snapshot and the log. The old " +
-            "files are in " + aside + ": delete them once 'belay kv status' shows this replica as 'owner' or 'follows'");
+            "files are in " + aside + ": keep them until you have checked the rebuilt store, because they may be the only " +
+            "copy of data that the log no longer has");
     }
 }
