@@ -15,12 +15,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -212,5 +216,35 @@ class ScrubberTest
         rig.run();
         rig.assertWhole();
         assertNull(exchange.readRequest());
+    }
+
+    @Test
+    void shouldBypassThePageCacheInEitherWriteMode()
+    {
+        final boolean hasDirectIo = rig.journal.directBytes() > 0;
+        final Set<Boolean> areReadsDirect = new HashSet<>();
+        rig.close();
+        rig.open(rig.config.withWriteMode(WriteMode.QUEUE), new DelegatingDisk()
+        {
+            @Override
+            public int read(final Path file, final FileChannel channel, final ByteBuffer bytes, final long offset)
+                throws IOException
+            {
+                try
+                {
+                    channel.read(ByteBuffer.allocate(1), 1);
+                    areReadsDirect.add(false);
+                }
+                catch (final IOException unaligned)
+                {
+                    areReadsDirect.add(true);
+                }
+
+                return channel.read(bytes, offset);
+            }
+        });
+        rig.run();
+
+        assertEquals(Set.of(hasDirectIo), areReadsDirect);
     }
 }

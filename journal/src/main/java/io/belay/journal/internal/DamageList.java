@@ -33,7 +33,10 @@ final class DamageList
     void report(final Damage damage)
     {
         final Damage known = byFile.put(damage.file(), damage);
-        all = List.copyOf(byFile.values());
+        if (!damage.equals(known))
+        {
+            all = List.copyOf(byFile.values());
+        }
         if (null == known)
         {
             damagedCount.incrementAndGet();

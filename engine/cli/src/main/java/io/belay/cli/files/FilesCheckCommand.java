@@ -214,7 +214,7 @@ final class FilesCheckCommand implements Callable<Integer>
             if (null != expected && !expected.equals(ObjectCheck.digest(store, object.name(), 0, SegmentStore.TO_THE_END)))
             {
                 printProblem("corrupt", "corrupt", "announced", object.name(), "does not match its SHA-256. If a machine still " +
-                    "has the file, move this object out of the cold tier, and keep it until 'belay files run' has uploaded it again");
+                    "has the file, move this object out of the cold tier, and keep it until 'belay files run' replaces it");
             }
 
             onChecked(object.length());
