@@ -299,6 +299,22 @@ groups:
         annotations:
           summary: "A standby of {{ $labels.node }} is {{ $value | humanizeDuration }} behind."
           runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#the-standby-lags"
+      - alert: BelayStandbySlow
+        expr: max by (job, instance, node) (max_over_time(belay_market_standby_slow[1m])) == 1
+        for: 3m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "A slow standby delays appends on {{ $labels.node }}, or keeps a market degraded."
+          runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#the-standby-lags"
+      - alert: BelayPacketLoss
+        expr: rate(belay_link_naks_total[5m]) + rate(belay_link_retransmits_total[5m]) > 0.1
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The links of {{ $labels.node }} keep losing packets."
+          runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#packets-are-lost"
       - alert: BelaySlowSyncs
         expr: histogram_quantile(0.99, rate(belay_sync_duration_seconds_bucket[5m])) > 0.05
         for: 10m

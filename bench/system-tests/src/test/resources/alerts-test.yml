@@ -568,6 +568,27 @@ tests:
       - expr: count(ALERTS{alertname="BelayStandbyLags",alertstate="firing"})
         eval_time: 8m
         exp_samples: [{ value: 1 }]
+  - name: A standby is slow for a moment, and later for good
+    interval: 30s
+    input_series:
+      - { series: 'belay_market_standby_slow{job="belay",instance="a",node="alpha",market="M"}', values: 1 1 0x8 1x12 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStandbySlow",alertstate="firing"})
+        eval_time: 3m
+      - expr: count(ALERTS{alertname="BelayStandbySlow",alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{ value: 1 }]
+  - name: One burst of packets is lost, and later a few all the time
+    interval: 1m
+    input_series:
+      - { series: 'belay_link_naks_total{job="belay",instance="a",node="alpha"}', values: 0 5000x50 }
+      - { series: 'belay_link_retransmits_total{job="belay",instance="a",node="alpha"}', values: 0x20 0+30x30 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayPacketLoss",alertstate="firing"})
+        eval_time: 17m
+      - expr: count(ALERTS{alertname="BelayPacketLoss",alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{ value: 1 }]
   - name: Fsyncs become slow
     interval: 1m
     input_series:

@@ -18,7 +18,8 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Reads a driver's encryption state from its Aeron counters. The key of each counter is the int32 code of its {@link Kind}.
+ * Reads a driver's encryption state and packet loss from its Aeron counters. The key of each encryption counter
+ * is the int32 code of its {@link Kind}.
  * <p>
  * A driver without a secret file, like a stock Aeron driver, has none of these counters. It is reported as sending and accepting
  * plaintext, and its invalid packets are reported as {@link Kind#REFUSED_FOREIGN}.
@@ -31,6 +32,8 @@ public final class LinkCounters
 
     private final CountersReader counters;
     private final LinkCounters other;
+    private final long otherNaksAtStart;
+    private final long otherRetransmitsAtStart;
     private final Map<Kind, Integer> ids = new EnumMap<>(Kind.class);
     private final Map<Kind, Long> otherAtStart = new EnumMap<>(Kind.class);
 
@@ -108,6 +111,8 @@ public final class LinkCounters
     {
         this.counters = counters;
         this.other = other;
+        otherNaksAtStart = null == other ? 0 : other.naks();
+        otherRetransmitsAtStart = null == other ? 0 : other.retransmits();
         ids.put(Kind.REFUSED_FOREIGN, SystemCounterDescriptor.INVALID_PACKETS.id());
         counters.forEach((id, typeId, key, label) -> Stream.of(Kind.values())
             .filter((kind) -> TYPE_ID == typeId && kind.code == key.getInt(0, LITTLE_ENDIAN))
@@ -138,6 +143,20 @@ public final class LinkCounters
             case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, REFUSED_FORBIDDEN, SEALED, REKEYS,
                 FAILED_AUTHENTICATIONS -> value + other.get(kind) - otherAtStart.get(kind);
         };
+    }
+
+    /** Returns the number of retransmissions requested. */
+    public long naks()
+    {
+        return counters.getCounterValue(SystemCounterDescriptor.NAK_MESSAGES_SENT.id()) +
+            (null == other ? 0 : other.naks() - otherNaksAtStart);
+    }
+
+    /** Returns the number of retransmissions sent. */
+    public long retransmits()
+    {
+        return counters.getCounterValue(SystemCounterDescriptor.RETRANSMITS_SENT.id()) +
+            (null == other ? 0 : other.retransmits() - otherRetransmitsAtStart);
     }
 
     /** Returns the number of datagrams that were rejected for the given reason. */

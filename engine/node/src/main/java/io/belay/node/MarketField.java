@@ -55,6 +55,7 @@ public enum MarketField
     SPARE(24, "spare", Unit.FLAG,
         "1 if the market's owner has confirmed that this node is not its standby, and is not about to become it",
         NodeStatus.Market::isConfirmedSpare),
+    STANDBY_SLOW(25, "standbySlow", Unit.FLAG, "1 if a slow standby delays the market's appends, or keeps it degraded"),
     /** The configured value of W. */
     CONFIGURED_W(18),
     /** The id of the market's owner as known to this node; 0 if there is none. */

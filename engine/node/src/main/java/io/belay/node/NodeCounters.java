@@ -85,6 +85,10 @@ public final class NodeCounters
         LINK_FAILED_AUTHENTICATIONS(71, "link-failed-authentications", "link.failedAuthentications", Unit.TOTAL,
             "datagrams that named an accepted secret but failed authentication; also counted as foreign"),
         LINK_REKEYS(72, "link-rekeys", "link.rekeys", Unit.TOTAL, "rotations of a sending key that reached its usage limit"),
+        LINK_NAKS(140, "link-naks", "link.naks", Unit.TOTAL,
+            "retransmissions that the node's media drivers have requested because incoming datagrams were missing"),
+        LINK_RETRANSMITS(141, "link-retransmits", "link.retransmits", Unit.TOTAL,
+            "retransmissions that the node's media drivers have sent because outgoing datagrams were missing"),
         /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link io.belay.node.status.LinkStatus.Network}. */

@@ -299,6 +299,14 @@ public record NodeStatus(
         }
 
         /**
+         * Returns whether a slow standby delays the market's appends, or keeps it degraded. Only the owner reports this.
+         */
+        public boolean isStandbySlow()
+        {
+            return 0 != value(MarketField.STANDBY_SLOW);
+        }
+
+        /**
          * Returns the last txid.
          *
          * @return on the owner, the last txid assigned; on a standby, the last txid fsynced.

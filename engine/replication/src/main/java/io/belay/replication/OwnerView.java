@@ -136,6 +136,12 @@ public final class OwnerView
         return hasStandby() ? market.clients.outcomes.pending().ageAfterNs(standbyPosition(), nowNs) : 0;
     }
 
+    /** Returns whether a slow standby delays the market's appends, or keeps it degraded. Call this several times a second. */
+    public boolean pollSlowStandby(final long nowNs)
+    {
+        return market.pollSlowStandby(standbyLagNs(nowNs) - localLagNs(nowNs), nowNs);
+    }
+
     private boolean hasStandby()
     {
         return market.isOwner() && MarketDefinition.NOBODY != market.standbyNodeId();

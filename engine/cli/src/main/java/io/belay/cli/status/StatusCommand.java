@@ -42,7 +42,8 @@ import java.util.concurrent.Callable;
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the node and its markets are healthy",
-        "1:a market is not live, follows no owner or has fewer replicas than configured; a backup is not OK; the disk is " +
+        "1:a market is not live, follows no owner, or has a slow standby or fewer replicas than configured; " +
+            "a backup is not OK; the disk is " +
             "full; a background task is blocked; a coordinator is unavailable; or the node is starting or stalled",
         "2:invalid command line or configuration",
         "4:the node or its media driver is not running, or no node has run in the directory",
@@ -282,7 +283,7 @@ public final class StatusCommand implements Callable<Integer>
 
         return !status.isStalled() && !status.isJournalWaiting() && !status.coordinators().isSilent() &&
             status.coordinators().away().isEmpty() && 0 == status.value(NodeField.BLOCKED_TASKS) &&
-            markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks()) ?
+            markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks() && !market.isStandbySlow()) ?
             ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 

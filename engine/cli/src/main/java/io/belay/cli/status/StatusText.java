@@ -113,6 +113,12 @@ public final class StatusText
             out.println("links " + link(status) + "  " + rejectedDatagrams(status));
         }
 
+        if (status.alive() && status.value(NodeField.LINK_NAKS) + status.value(NodeField.LINK_RETRANSMITS) > 0)
+        {
+            out.printf(Locale.ROOT, "packet loss: retransmissions requested %,d  sent %,d%n",
+                status.value(NodeField.LINK_NAKS), status.value(NodeField.LINK_RETRANSMITS));
+        }
+
         if (status.alive() && !status.coordinators().names().isEmpty())
         {
             out.println(coordinators(status.coordinators()));
@@ -322,6 +328,11 @@ public final class StatusText
         if (market.isShortOfDisks())
         {
             notes.add("on one disk only");
+        }
+
+        if (market.isStandbySlow())
+        {
+            notes.add("SLOW STANDBY: check its disk and network");
         }
 
         if (status.alive() && market.isOwnerSilent())

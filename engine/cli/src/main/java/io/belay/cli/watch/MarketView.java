@@ -62,6 +62,12 @@ public record MarketView(
         }
 
         final String nextFailureEffect = nextFailureEffectOf(row, rows.get(standby), owner, other, effectWithArbiter);
+        if (row.isStandbySlow())
+        {
+            return new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.AT_RISK,
+                (row.isShortOfDisks() ? "running degraded (W=1) on " + owner : "appends are delayed") + " because " + other +
+                " is slow: check its disk and network");
+        }
 
         return row.isShortOfDisks() ?
             new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.AT_RISK,

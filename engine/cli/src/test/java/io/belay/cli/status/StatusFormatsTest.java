@@ -87,6 +87,7 @@ class StatusFormatsTest
         values.put(MarketField.POSITION, 9_000_000L);
         values.put(MarketField.DURABLE_POSITION, 8_999_000L);
         values.put(MarketField.STANDBY_POSITION, 8_000_000L);
+        values.put(MarketField.STANDBY_SLOW, 0L);
         values.put(MarketField.W, 2L);
         values.put(MarketField.CONFIGURED_W, 2L);
         values.put(MarketField.OWNER_NODE, 1L);

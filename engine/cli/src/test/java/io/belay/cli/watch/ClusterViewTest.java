@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -94,6 +95,18 @@ class ClusterViewTest
     {
         return ClusterView.of(
             Instant.EPOCH, List.of(new NodeView(name, "h:1", null, true), node("beta", beta, 0)), List.of(), List.of("M"));
+    }
+
+    @Test
+    void shouldReportAtRiskWhenTheStandbyIsSlow()
+    {
+        final Map<MarketField, Long> values = new EnumMap<>(live(2, Alone.OWNER).values());
+        values.put(MarketField.STANDBY_SLOW, 1L);
+        final ClusterView view =
+            view(new NodeStatus.Market("M", 1, values, NAMES), row(false, FOLLOWING, 2, Alone.OWNER, 0), List.of());
+
+        assertEquals(ClusterHealth.AT_RISK, view.health());
+        assertEquals(List.of("M: appends are delayed because beta is slow: check its disk and network"), view.reasons());
     }
 
     @Test

@@ -147,6 +147,8 @@ public final class LinkMonitor implements RefusalMonitor.Listener
         gauges.accept(NodeField.LINK_FORBIDDEN, counters.refused(Refusal.FORBIDDEN));
         gauges.accept(NodeField.LINK_FAILED_AUTHENTICATIONS, counters.get(LinkCounters.Kind.FAILED_AUTHENTICATIONS));
         gauges.accept(NodeField.LINK_REKEYS, counters.get(LinkCounters.Kind.REKEYS));
+        gauges.accept(NodeField.LINK_NAKS, counters.naks());
+        gauges.accept(NodeField.LINK_RETRANSMITS, counters.retransmits());
         if (isSecondOver)
         {
             refusals.poll();

@@ -43,7 +43,8 @@ final class MarketGauges
 
     private static final MarketField[] OWNER_ONLY = {
         MarketField.DURABLE_POSITION, MarketField.STANDBY_POSITION, MarketField.OWN_LAG_BYTES, MarketField.OWN_LAG_NS,
-        MarketField.STANDBY_LAG_BYTES, MarketField.STANDBY_LAG_NS, MarketField.ACK_P50_NS, MarketField.ACK_P99_NS};
+        MarketField.STANDBY_LAG_BYTES, MarketField.STANDBY_LAG_NS, MarketField.ACK_P50_NS, MarketField.ACK_P99_NS,
+        MarketField.STANDBY_SLOW};
 
     /** Guards {@link #row} and {@link #role}. */
     private final Lock lock = new ReentrantLock();
@@ -319,6 +320,7 @@ final class MarketGauges
         row.set(MarketField.OWN_LAG_NS, owner.localLagNs(second.nowNs()));
         row.set(MarketField.STANDBY_LAG_BYTES, owner.standbyLagBytes());
         row.set(MarketField.STANDBY_LAG_NS, owner.standbyLagNs(second.nowNs()));
+        row.set(MarketField.STANDBY_SLOW, owner.pollSlowStandby(second.nowNs()) ? 1 : 0);
         row.set(MarketField.ACK_P50_NS, ackP50Ns);
         row.set(MarketField.ACK_P99_NS, ackP99Ns);
         publish(owner.state().code(), owner.w(), nodeId, owner.chain());

@@ -35,6 +35,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     final OwnerRules rules;
     final OwnerChangeRunner ownerChangeRunner;
     final StandbyJoin join;
+    private final StandbyLagMonitor standbyLag;
     private final List<OwnerMarket> activeMarkets;
     private boolean isActive;
     private long lastAppendCount;
@@ -64,10 +65,24 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         replicas = new MarketReplicas(this, quorum, node, links);
         rules = new OwnerRules(this, quorum, node, nodes, links);
         ownerChangeRunner = new OwnerChangeRunner(this);
-        join = new StandbyJoin(this, quorum, clients.admission, nodes, node.nanoTime());
+        join = new StandbyJoin(this, quorum, clients.admission, nodes, rules, node);
+        standbyLag = new StandbyLagMonitor(node.config().replicaTimeoutNs());
         termStateMachine = new TermStateMachine(this, node);
         reports = new ReplicaStatusHandler(this, node, nodes);
         spare = new SpareCheck(this, node, nodes);
+    }
+
+    /** Samples by how much the standby lags behind the local journal, and returns whether it is slow. */
+    public boolean pollSlowStandby(final long lagNs, final long nowNs)
+    {
+        if (OwnerState.LIVE == state() && 2 == w())
+        {
+            return standbyLag.sample(lagNs, quorum.standby().slot().ackedPosition, log().lastPosition(), nowNs);
+        }
+
+        standbyLag.reset();
+
+        return join.isStandbySlow(nowNs);
     }
 
     @Override

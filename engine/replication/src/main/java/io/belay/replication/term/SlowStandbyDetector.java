@@ -29,4 +29,10 @@ final class SlowStandbyDetector
 
         return recoveryChecks > 0;
     }
+
+    /** Returns whether the last check found entries outstanding, and none newly acknowledged. */
+    boolean isWaiting()
+    {
+        return waitingChecks > 0;
+    }
 }

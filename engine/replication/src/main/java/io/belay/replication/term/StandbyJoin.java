@@ -3,6 +3,7 @@ package io.belay.replication.term;
 import io.belay.replication.client.Admission;
 import io.belay.replication.feed.Quorum;
 import io.belay.replication.feed.StandbyFeed;
+import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.wal.Claim;
 
@@ -11,12 +12,15 @@ import io.belay.sbe.wal.Claim;
  * <p>
  * Appends continue during the catch-up. They are paused for the last entries, once the lag is small enough to be sent quickly.
  * They are also paused briefly if the lag has not decreased for half a second, so that the standby catches up under any load.
- * A market that degrades automatically does not pause while its standby {@linkplain SlowStandbyDetector is slow}.
+ * A market that degrades automatically does not pause while its standby {@linkplain SlowStandbyDetector is slow}, until
+ * the {@link SlowJoinTimer} is due.
  */
 final class StandbyJoin
 {
     private static final long RETRY_NS = 500_000_000L;
     private static final long CHECK_INTERVAL_NS = 20_000_000L;
+    /** A very slow standby is unresponsive part of the time. It is reported as slow for this long after the last check. */
+    private static final long SLOW_REPORT_NS = 5_000_000_000L;
     private static final long LAG_ENTRIES = 256;
     /**
      * A process that has just started is slow to store its first entries. Appends are not paused for it until this many checks
@@ -29,7 +33,10 @@ final class StandbyJoin
     private final Admission admission;
     private final PeerNodes nodes;
     private final SlowStandbyDetector slowStandby = new SlowStandbyDetector();
+    private final SlowJoinTimer slowJoin;
+    private final OwnerRules rules;
     private boolean isSlowStandbyReported;
+    private long lastSlowNs;
     private boolean isFinishing;
     private long nextAttemptNs;
     private long nextCheckNs;
@@ -45,13 +52,22 @@ final class StandbyJoin
         final Quorum quorum,
         final Admission admission,
         final PeerNodes nodes,
-        final long nowNs)
+        final OwnerRules rules,
+        final OwnerNode node)
     {
         this.market = market;
         this.quorum = quorum;
         this.admission = admission;
         this.nodes = nodes;
-        reset(nowNs);
+        this.rules = rules;
+        slowJoin = new SlowJoinTimer(node.config().replicaTimeoutNs());
+        reset(node.nanoTime());
+    }
+
+    /** Returns whether the market stays degraded because its standby is slow. */
+    boolean isStandbySlow(final long nowNs)
+    {
+        return isSlowStandbyReported && nowNs - lastSlowNs < SLOW_REPORT_NS;
     }
 
     /** Restarts the join, no earlier than the given time. */
@@ -104,6 +120,12 @@ final class StandbyJoin
         {
             reset(nowNs);
             isSlowStandbyReported = false;
+            if (slowJoin.isDue())
+            {
+                rules.onSlowJoin();
+            }
+
+            slowJoin.onAttemptEnded(true);
 
             return OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
         }
@@ -130,7 +152,10 @@ final class StandbyJoin
 
     private void check(final StandbyFeed feed, final long nowNs)
     {
-        if (market.definition.degrades() && slowStandby.check(feed.slot().ackedPosition, feed.sentPosition()))
+        final boolean isSlow = market.definition.degrades() && slowStandby.check(feed.slot().ackedPosition, feed.sentPosition());
+        lastSlowNs = isSlow ? nowNs : lastSlowNs;
+        slowJoin.onCheck(isSlow, slowStandby.isWaiting(), nowNs);
+        if (isSlow && !slowJoin.isDue())
         {
             onSlowStandby(feed, nowNs);
         }
@@ -173,7 +198,7 @@ final class StandbyJoin
         isFinishing = isNear && (feed.hasAcked(previousLastPosition) || ++slowChecks > SLOW_CHECKS_MAX);
         if (isFinishing)
         {
-            admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
+            admission.pause(nowNs + Math.max(OwnerChangeRunner.PAUSE_TIMEOUT_NS, slowJoin.pauseNs()));
         }
         else if (!isNear && lag >= previousLag && checksWithoutProgress >= SLOW_CHECKS_MAX)
         {
@@ -193,6 +218,7 @@ final class StandbyJoin
 
     private void abandonAttempt(final long nowNs)
     {
+        slowJoin.onAttemptEnded(false);
         reset(nowNs + RETRY_NS);
         admission.resume();
         final StandbyFeed feed = quorum.standby();

@@ -1,6 +1,7 @@
 package io.belay.replication.term;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -28,6 +29,7 @@ class StandbyJoinTest
     private final TestNodes nodes = new TestNodes(2, ETH);
     private TestNode alpha;
     private TestNode beta;
+    private int intervalCount;
 
     @BeforeEach
     void goAlone()
@@ -98,6 +100,54 @@ class StandbyJoinTest
         assertEquals(1, alpha.errors.stream().filter((line) -> line.contains("slow to acknowledge")).count(), nodes::toString);
         nodes.runUntil(this::isPair);
         assertEquals(alpha.frames(BTC), beta.frames(BTC));
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "400, 2", "650, 2", "900, 1" })
+    void shouldReportAStandbyThatStaysSlowAndAddItIfItRespondsWellWithinTheTimeout(final int writeMs, final int w)
+    {
+        beginCatchUp(3_000);
+        assertTrue(isReportedSlowAfter(25_000, writeMs));
+        assertEquals(1, alpha.view(BTC).w());
+
+        assertTrue(isReportedSlowAfter(20_000, writeMs));
+        assertEquals(w, alpha.view(BTC).w(), nodes::toString);
+
+        assertFalse(isReportedSlowAfter(5_000, APPEND_INTERVAL_MS));
+        assertTrue(isPair());
+        assertEquals(List.of(), alpha.client.outcomes.values().stream().filter((o) -> !o.startsWith("DURABLE")).toList());
+    }
+
+    @Test
+    void shouldNotReportADeadStandbyOrASingleStallAsSlow()
+    {
+        assertFalse(isReportedSlowAfter(4_000, APPEND_INTERVAL_MS));
+        beta.start();
+        nodes.runUntil(this::isPair);
+        for (int i = 0; i < 4; i++)
+        {
+            assertFalse(isReportedSlowAfter(700, 700));
+            assertFalse(isReportedSlowAfter(4_000, APPEND_INTERVAL_MS));
+        }
+    }
+
+    private boolean isReportedSlowAfter(final int ms, final int writeMs)
+    {
+        boolean isSlow = false;
+        for (int i = 1; i <= ms / APPEND_INTERVAL_MS; i++)
+        {
+            beta.isDiskBusy = 0 != ++intervalCount % (writeMs / APPEND_INTERVAL_MS);
+            if (0 == i % 2)
+            {
+                alpha.client.append(BTC, "a");
+            }
+
+            nodes.nowNs += TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS);
+            nodes.step();
+            isSlow = alpha.view(BTC).pollSlowStandby(nodes.nowNs);
+        }
+
+        return isSlow;
     }
 
     private void appendBesideSlowStandby(final int count, final int writeMs)
