@@ -145,6 +145,7 @@
                 <argument>${project.basedir}/src/main/resources/belay/belay-kv.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-lease.xml</argument>
                 <argument>${project.basedir}/src/main/resources/belay/belay-runner.xml</argument>
+                <argument>${project.basedir}/src/main/resources/belay/belay-repair.xml</argument>
               </arguments>
             </configuration>
           </execution>

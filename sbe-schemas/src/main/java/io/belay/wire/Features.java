@@ -22,6 +22,9 @@ public final class Features
     /** ReadSnapshotRequest, ReadSnapshotStart and ReadSnapshotChunk, between remote reader and server. */
     public static final long READ_SNAPSHOT = 1L << 4;
 
+    /** RepairRequest and RepairResponse, between nodes. */
+    public static final long REPAIR = 1L << 5;
+
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
     /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */

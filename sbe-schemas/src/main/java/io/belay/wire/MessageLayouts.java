@@ -23,7 +23,8 @@ final class MessageLayouts
     static
     {
         Arrays.fill(NEWEST_VERSIONS, NO_SCHEMA);
-        for (final String schema : List.of("wal", "journal", "client", "reader", "group", "files", "kv", "lease", "runner"))
+        for (final String schema :
+            List.of("wal", "journal", "client", "reader", "group", "files", "kv", "lease", "runner", "repair"))
         {
             define(Ir.ofThisBuild(schema));
         }

@@ -1,7 +1,10 @@
 package io.belay.wire;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.sbe.files.PullRequestDecoder;
@@ -10,16 +13,14 @@ import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.lease.ReadLeaseRequestDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
+import io.belay.sbe.repair.RepairRequestDecoder;
 import io.belay.sbe.runner.RunnerTermDecoder;
 import io.belay.sbe.wal.WalFrameDecoder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 /**
  * The representation begins with three 32-bit numbers, the id of the schema, its own version and the version of the
@@ -37,6 +38,7 @@ class IntermediateRepresentationTest
         "kv, io.belay.sbe.kv, " + KvCommandDecoder.SCHEMA_ID + ", " + KvCommandDecoder.SCHEMA_VERSION,
         "lease, io.belay.sbe.lease, " + ReadLeaseRequestDecoder.SCHEMA_ID + ", " + ReadLeaseRequestDecoder.SCHEMA_VERSION,
         "runner, io.belay.sbe.runner, " + RunnerTermDecoder.SCHEMA_ID + ", " + RunnerTermDecoder.SCHEMA_VERSION,
+        "repair, io.belay.sbe.repair, " + RepairRequestDecoder.SCHEMA_ID + ", " + RepairRequestDecoder.SCHEMA_VERSION,
         "group, io.belay.sbe.group, " + RightRequestDecoder.SCHEMA_ID + ", " + RightRequestDecoder.SCHEMA_VERSION
     })
     void shouldShipTheIntermediateRepresentationOfTheSameSchema(

@@ -47,6 +47,8 @@ class LayoutTest
         Map.entry("wal/FeatureHeartbeat", 0xA03E),
         Map.entry("lease/ReadLeaseRequest", 0xA0D0),
         Map.entry("lease/ReadLeaseGrant", 0xA0D1),
+        Map.entry("repair/RepairRequest", 0xA0D8),
+        Map.entry("repair/RepairResponse", 0xA0D9),
         Map.entry("runner/RunnerTerm", 0xA0E0),
         Map.entry("runner/RunnerTick", 0xA0E1),
         Map.entry("runner/RunnerOpen", 0xA0E2),

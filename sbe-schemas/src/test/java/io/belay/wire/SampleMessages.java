@@ -38,6 +38,7 @@ public final class SampleMessages
         new BatchSamples(this).addAll();
         new LeaseSamples(this).addAll();
         new RunnerSamples(this).addAll();
+        new RepairSamples(this).addAll();
     }
 
     /** Returns the schema and name of each message, such as {@code wal/WalFrame}. */
