@@ -30,6 +30,9 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * If the int32 at offset 24 is 1, a reader can set the last byte of a row to be woken for that market alone. A reader signals its
  * presence by adding 2^32 to the int64 at offset 192; a version that cannot read stored batches adds 1.
  * <p>
+ * If the int32 at offset 32 is 1, the node repairs damaged files, and a reader reports an unreadable sequence in the int64 at
+ * offset 200.
+ * <p>
  * Between the last row and the ring there is one {@link ReadLease} per market, in the order of the rows. The int32 at offset 28
  * is the offset of the first one, or 0 if the node's version has no leases. Readers of those versions locate the ring from the
  * end of the file, and so are not affected.
@@ -56,10 +59,12 @@ final class LiveLog
     private static final int INSTANCE_OFFSET = 16;
     private static final int WAKES_BY_MARKET_OFFSET = 24;
     private static final int LEASES_OFFSET = 28;
+    private static final int REPAIRS_OFFSET = 32;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
     private static final int HEARTBEAT_OFFSET = 128;
     private static final int READERS_OFFSET = 192;
+    private static final int UNREADABLE_OFFSET = 200;
     private static final int NAME_OFFSET = 256;
     private static final int HEADER_LENGTH = 8192;
     private static final int COMMITTED_POSITION_OFFSET = 8;
@@ -267,6 +272,28 @@ final class LiveLog
     private boolean isWritable()
     {
         return null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly();
+    }
+
+    void announceRepairs()
+    {
+        buffer.putInt(REPAIRS_OFFSET, 1, LITTLE_ENDIAN);
+    }
+
+    /** Asks the node to repair a sequence. Returns false if the node does not repair, or the mapping is read-only. */
+    boolean reportUnreadable(final long sequence)
+    {
+        final boolean isSupported = 1 == buffer.getInt(REPAIRS_OFFSET, LITTLE_ENDIAN) && isWritable();
+        if (isSupported)
+        {
+            buffer.putLongVolatile(UNREADABLE_OFFSET, sequence);
+        }
+
+        return isSupported;
+    }
+
+    long takeUnreadable()
+    {
+        return 0 == buffer.getLongVolatile(UNREADABLE_OFFSET) ? 0 : buffer.getAndSetLong(UNREADABLE_OFFSET, 0);
     }
 
     long readerSignals()

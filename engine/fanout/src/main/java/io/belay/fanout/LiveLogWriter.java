@@ -159,6 +159,18 @@ public final class LiveLogWriter implements EntryHandler
         }
     }
 
+    /** Tells readers to report damage, and to wait for its repair. */
+    public void announceRepairs()
+    {
+        log.announceRepairs();
+    }
+
+    /** Returns a sequence that a reader has failed to read since the last call, or 0. Thread-safe. */
+    public long takeUnreadableSequence()
+    {
+        return log.takeUnreadable();
+    }
+
     /** Returns a number that changes whenever a reader that cannot read stored batches signals this node. Thread-safe. */
     public int oldReaderSignals()
     {

@@ -1,17 +1,19 @@
 package io.belay.fanout;
 
+import java.io.IOException;
+
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
+import io.belay.journal.internal.IntactEntries;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
-
-import java.io.IOException;
 
 /**
  * The log of a node on this machine. Entries are read from the ring in shared memory. If the ring has overwritten the next entry,
@@ -19,17 +21,23 @@ import java.io.IOException;
  */
 final class LocalLog implements FollowedLog
 {
+    /** For how many heartbeats a reader waits for the node to repair a file: about 10 s. */
+    private static final long REPAIR_HEARTBEATS_MAX = 100;
+
     private final LiveLog live;
     private final JournalFiles files;
     private final AtomicBuffer ringBuffer;
     private final BroadcastReceiver ring;
     private final Long2LongHashMap rows = new Long2LongHashMap(0);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
+    private final LongHashSet marketIds = new LongHashSet();
     private JournalReader reader;
     private long nextSequence;
     private boolean hasRecord;
     private boolean hasSeenCorruption;
     private long heartbeatAtCorruption;
+    private long unreadableSequence;
+    private long repairDeadline;
 
     /** Opens the log at its end. Takes ownership of {@code live}, which {@link #close} unmaps. */
     LocalLog(final LiveLog live) throws IOException
@@ -49,6 +57,7 @@ final class LocalLog implements FollowedLog
     /** Moves the start back, if necessary, so that it includes a market's entry at the given position. */
     void include(final long marketId, final long position)
     {
+        marketIds.add(marketId);
         nextSequence = Math.min(nextSequence, Math.max(files.firstSequence(), files.sequenceNotAfter(marketId, position)));
     }
 
@@ -58,6 +67,7 @@ final class LocalLog implements FollowedLog
      */
     void includeAfter(final long marketId, final long txid)
     {
+        marketIds.add(marketId);
         long from = files.firstSequence();
         for (final Cycle cycle : files.cycles())
         {
@@ -171,8 +181,9 @@ final class LocalLog implements FollowedLog
             return 0;
         }
 
-        if (null == reader)
+        if (null == reader || (reader instanceof IntactEntries entries && entries.isAtEnd()))
         {
+            closeReader();
             reader = files.newReader(nextSequence);
         }
 
@@ -180,22 +191,48 @@ final class LocalLog implements FollowedLog
         try
         {
             reader.poll(handler, limit);
+            nextSequence = reader.nextSequence();
             hasSeenCorruption = false;
         }
         catch (final CorruptJournalException ex)
         {
+            nextSequence = reader.nextSequence();
             if (hasSeenCorruption)
             {
-                throw ex;
+                onDamage(ex);
             }
 
             hasSeenCorruption = true;
             heartbeatAtCorruption = live.heartbeatCount();
         }
 
-        nextSequence = reader.nextSequence();
-
         return (int)(nextSequence - firstSequence);
+    }
+
+    /** Reads past damage that touches none of this reader's markets. Otherwise waits for the repair, for a limited time. */
+    private void onDamage(final CorruptJournalException damage)
+    {
+        final boolean isRepairRequested = live.reportUnreadable(nextSequence);
+        closeReader(); // A repair replaces the file.
+        try
+        {
+            files.refresh();
+            if (unreadableSequence != nextSequence)
+            {
+                unreadableSequence = nextSequence;
+                repairDeadline = live.heartbeatCount() + REPAIR_HEARTBEATS_MAX;
+                reader = IntactEntries.openIfComplete(files, nextSequence, marketIds);
+            }
+        }
+        catch (final IOException ex)
+        {
+            damage.addSuppressed(ex);
+        }
+
+        if (null == reader && (!isRepairRequested || live.heartbeatCount() > repairDeadline))
+        {
+            throw damage;
+        }
     }
 
     private void closeReader()

@@ -160,6 +160,37 @@ class LocalLogTest
     @Test
     void shouldReportACorruptRecordOnlyOnceItsNodeProvesToBeAlive() throws IOException
     {
+        corruptSecondEntry();
+        readAll();
+        readAll();
+        assertEquals(upTo(1), sequences);
+
+        writer.heartbeat();
+        assertThrows(CorruptJournalException.class, this::readAll);
+        assertEquals(upTo(1), sequences);
+    }
+
+    @Test
+    void shouldReportDamageToNodeAndFailIfItIsNotRepaired() throws IOException
+    {
+        corruptSecondEntry();
+        writer.announceRepairs();
+        readAll();
+        readAll();
+        for (int i = 0; i <= 100; i++)
+        {
+            writer.heartbeat();
+            readAll();
+        }
+
+        assertEquals(2, writer.takeUnreadableSequence());
+        writer.heartbeat();
+        assertThrows(CorruptJournalException.class, this::readAll);
+        assertEquals(upTo(1), sequences);
+    }
+
+    private void corruptSecondEntry() throws IOException
+    {
         append(entries.frame("torn by a power cut"));
         journal.sync();
         log.close();
@@ -172,14 +203,6 @@ class LocalLogTest
         {
             channel.write(ByteBuffer.allocate(9), Files.readString(file, StandardCharsets.ISO_8859_1).indexOf("power cut"));
         }
-
-        readAll();
-        readAll();
-        assertEquals(upTo(1), sequences);
-
-        writer.heartbeat();
-        assertThrows(CorruptJournalException.class, this::readAll);
-        assertEquals(upTo(1), sequences);
     }
 
     @Test

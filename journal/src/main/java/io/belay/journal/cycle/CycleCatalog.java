@@ -2,6 +2,7 @@ package io.belay.journal.cycle;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 import io.belay.journal.Cycle;
@@ -15,6 +16,7 @@ public final class CycleCatalog
     private volatile Cycle[] cycles = new Cycle[0];
     private volatile List<Cycle> list = List.of();
     private volatile int clientsCycle = SealedMarkets.NO_CYCLE;
+    private volatile LongConsumer onUnreadable = (sequence) -> { };
 
     public synchronized void add(final Cycle cycle)
     {
@@ -109,6 +111,17 @@ public final class CycleCatalog
     public int clientsCycle()
     {
         return clientsCycle;
+    }
+
+    /** Sets the listener for sequences that a reader has failed to read. It must be thread-safe. */
+    public void onUnreadable(final LongConsumer listener)
+    {
+        onUnreadable = listener;
+    }
+
+    public void reportUnreadable(final long sequence)
+    {
+        onUnreadable.accept(sequence);
     }
 
     public List<Cycle> all()

@@ -40,6 +40,8 @@ final class IntactRecords implements AutoCloseable
     private long syncedSequence;
     /** The index of the current record's envelope in the file's buffer. */
     private int envelope;
+    private int nextRun;
+    private long nextOffset;
 
     /** Receives a record, whose envelope starts at an index and which takes a number of sequences. */
     @FunctionalInterface
@@ -225,15 +227,7 @@ final class IntactRecords implements AutoCloseable
             long offset = run.offset;
             while (offset < run.endOffset)
             {
-                final int length = declaredLength(offset);
-                final int count = 0 == length ? 0 : verify(offset, length);
-                if (0 == count)
-                {
-                    throw new IOException("the record at offset " + offset + " has become unreadable");
-                }
-
-                handler.onRecord(file.buffer(), envelope, count);
-                offset += length;
+                offset += read(offset, handler);
             }
         }
     }
@@ -241,7 +235,43 @@ final class IntactRecords implements AutoCloseable
     /** Like {@link #forEachRecord}, but expands batches. Ignores the handler's result. */
     void forEachEntry(final EntryHandler handler) throws IOException
     {
-        forEachRecord((buffer, index, count) ->
+        forEachRecord(expanding(handler));
+    }
+
+    /** Like {@link #forEachEntry}, with one record per call. Returns false if there is none left. */
+    boolean nextRecord(final EntryHandler handler) throws IOException
+    {
+        if (nextRun == runs.size())
+        {
+            return false;
+        }
+
+        final Run run = runs.get(nextRun);
+        nextOffset = Math.max(nextOffset, run.offset);
+        nextOffset += read(nextOffset, expanding(handler));
+        nextRun += nextOffset < run.endOffset ? 0 : 1;
+
+        return true;
+    }
+
+    /** Passes the record at an offset to a handler, and returns its length. */
+    private int read(final long offset, final RecordHandler handler) throws IOException
+    {
+        final int length = declaredLength(offset);
+        final int count = 0 == length ? 0 : verify(offset, length);
+        if (0 == count)
+        {
+            throw new IOException("the record at offset " + offset + " has become unreadable");
+        }
+
+        handler.onRecord(file.buffer(), envelope, count);
+
+        return length;
+    }
+
+    private RecordHandler expanding(final EntryHandler handler)
+    {
+        return (buffer, index, count) ->
         {
             final long sequence = Envelope.sequence(buffer, index);
             if (FrameBatch.TEMPLATE_ID == templateId())
@@ -252,7 +282,7 @@ final class IntactRecords implements AutoCloseable
             {
                 handler.onEntry(sequence, buffer, index + Envelope.LENGTH, Envelope.length(buffer, index));
             }
-        });
+        };
     }
 
     /** Returns the CycleHeader message, or null if it is lost. */

@@ -74,6 +74,7 @@ public final class Scrubber implements Agent
         schedule = new ScrubSchedule(catalog, journalTargets, snapshotTargets, cursor, intervalMs);
         verifier = new TargetVerifier(storage, damage);
         cursor.suspectCycles.forEach((cycle) -> suspectCycles.add(cycle.intValue()));
+        catalog.onUnreadable(this::checkNow);
     }
 
     /** Does one step, and returns 0 so that the caller pauses. Blocks on disk I/O, for as long as a repair takes. */
