@@ -114,6 +114,11 @@ public final class JournalAgent implements Agent
         }
     }
 
+    void announceRepair()
+    {
+        acks.announceRepair();
+    }
+
     /**
      * Adds an inbound WAL stream, either from the network or from this node's own publication. Must be called before the agent
      * starts.

@@ -5,6 +5,7 @@ import io.belay.journal.Journal;
 import io.belay.journal.JournalFailedException;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
+import io.belay.replication.internal.repair.DamageSkippingReader;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
@@ -102,7 +103,7 @@ public final class JournalFrameSink implements FrameSink
     @Override
     public JournalReader newReader(final long marketId, final long fromPosition)
     {
-        return journal.newReader(journal.sequenceNotAfter(marketId, fromPosition));
+        return new DamageSkippingReader(journal, journal.newReader(journal.sequenceNotAfter(marketId, fromPosition)));
     }
 
     @Override

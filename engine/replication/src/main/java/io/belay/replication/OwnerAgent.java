@@ -264,6 +264,12 @@ public final class OwnerAgent implements Agent
         return markets.shutdown.isComplete();
     }
 
+    /** See {@link OwnerLinks#servesRepairs}. */
+    boolean servesRepairs(final int nodeId)
+    {
+        return links.servesRepairs(nodeId);
+    }
+
     /** Returns whether another node has announced a graceful shutdown. Thread-safe. */
     public boolean hasAnnouncedStop(final int nodeId)
     {

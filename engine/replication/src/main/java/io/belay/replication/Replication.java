@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.Journal;
 import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
+import io.belay.journal.internal.PendingRepair;
+import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.OwnerConfig;
@@ -110,6 +113,20 @@ public final class Replication
             config.nodeId(), instance, journal, store, sharedStates, epochClock, nanoClock, retainFrom, listener, errorHandler);
         ownerAgent.snapshots(snapshotAgent);
         snapshotAgent.inbound(streams.snapshotsFromOthers());
+    }
+
+    /**
+     * Creates the repair agent, and announces it to the other nodes. The caller adds its streams, and runs it.
+     *
+     * @param repairs supplies the local journal files that wait for entries.
+     * @return the agent.
+     */
+    public RepairAgent enableRepair(final Supplier<List<PendingRepair>> repairs)
+    {
+        journalAgent.announceRepair();
+
+        return new RepairAgent(
+            config.nodeId(), instance, journal, sharedStates, ownerAgent::servesRepairs, repairs, nanoClock, errorHandler);
     }
 
     /**

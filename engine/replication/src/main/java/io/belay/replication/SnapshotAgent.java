@@ -3,6 +3,7 @@ package io.belay.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 import io.belay.journal.Journal;
@@ -57,6 +58,7 @@ public final class SnapshotAgent implements Agent
     private final ErrorHandler errorHandler;
     private final SnapshotUploadQueues uploadQueues = new SnapshotUploadQueues(UPLOAD_QUEUE_LENGTH);
     private final Queue<SnapshotTask> tasks = new ManyToOneConcurrentLinkedQueue<>();
+    private final Queue<Long> marketsWithLostSnapshots = new ManyToOneConcurrentLinkedQueue<>();
     private final SnapshotPublisher publisher = new SnapshotPublisher();
     private final List<OutboundStream> outbounds = new ArrayList<>();
     private final SnapshotRetentionGuard retentionGuard;
@@ -176,6 +178,38 @@ public final class SnapshotAgent implements Agent
         return replicator.error();
     }
 
+    /** Sets the listener for snapshots that may be damaged. Must be called before the agent starts. */
+    public void onSuspectSnapshot(final Consumer<StoredSnapshot> onSuspect)
+    {
+        sender.onSuspect(onSuspect);
+    }
+
+    /** Downloads a market's newest snapshot again, after a damaged one has been removed from the store. Thread-safe. */
+    public void onSnapshotLost(final long marketId)
+    {
+        marketsWithLostSnapshots.add(marketId);
+    }
+
+    private void replaceLostSnapshot()
+    {
+        final Long marketId = marketsWithLostSnapshots.poll();
+        if (null == marketId || !served.isKnown(marketId))
+        {
+            return;
+        }
+
+        if (null == store.newest(marketId, FIRST_TXID))
+        {
+            listener.onNewest(marketId, null); // Retention must still keep the entries that the other node's copy needs.
+        }
+        else
+        {
+            publishNewest(marketId);
+        }
+
+        replicator.onSnapshotLost(marketId);
+    }
+
     void ceilingRenewalTimer(final CeilingRenewalTimer timer)
     {
         ceilingRenewalTimer = timer;
@@ -212,6 +246,7 @@ public final class SnapshotAgent implements Agent
         }
 
         divergedSnapshots.doWork();
+        replaceLostSnapshot();
         retentionGuard.doWork(nowNs);
         if (0 == intake.openCount())
         {

@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.belay.journal.EntryHandler;
 import io.belay.journal.Journal;
-import io.belay.journal.JournalReader;
+import io.belay.replication.internal.repair.DamageSkippingReader;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerState;
 import io.belay.wire.Entry;
@@ -18,6 +18,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * Resent entries use the standby's live WAL stream. Invariant: a market writes no new entry to that stream during its catch-up,
  * so the last resent entry is directly followed by the next live one. A market that runs degraded keeps accepting appends on its
  * local-only stream, and pauses only for the final entries.
+ * <p>
+ * The pass skips damaged entries, and fails only the markets that then have a gap.
  */
 public final class CatchUp
 {
@@ -36,7 +38,7 @@ public final class CatchUp
     private final List<Item> failed = new ArrayList<>();
     private final List<Item> done = new ArrayList<>();
     private final EntryHandler onEntry = this::onEntry;
-    private JournalReader reader;
+    private DamageSkippingReader reader;
     private int sentBytes;
     /**
      * Remains true if the entry handler throws. Such an exception is not a read failure: it leaves the owner's state half
@@ -183,6 +185,10 @@ public final class CatchUp
         {
             item.feed.onCatchUpFailed(ReplicaErrorMessages.tooLong(item.oversizedLength, publisher.entryLengthMax()), null);
         }
+        else if (null != reader.damage() && item.lastDeletedPosition >= journal.firstPosition(item.log.marketId()))
+        {
+            item.feed.onEntriesDamaged(item.lastDeletedPosition, item.lastDeletedTxid, reader.damage());
+        }
         else
         {
             item.feed.onEntriesDeleted(item.nextPosition, item.lastDeletedPosition, item.lastDeletedTxid);
@@ -201,7 +207,7 @@ public final class CatchUp
         waiting.clear();
         try
         {
-            reader = journal.readAhead(fromSequence);
+            reader = new DamageSkippingReader(journal, journal.readAhead(fromSequence));
 
             return true;
         }
@@ -216,6 +222,8 @@ public final class CatchUp
     private void failAll(final RuntimeException cause)
     {
         final List<Item> all = new ArrayList<>(items.values());
+        failed.forEach(this::reportFailure);
+        failed.clear();
         items.clear();
         closeReader();
         for (final Item item : all)

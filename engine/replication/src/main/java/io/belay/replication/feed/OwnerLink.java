@@ -24,6 +24,8 @@ public final class OwnerLink
     boolean isHeartbeatPending;
     /** Whether the standby has announced read leases since the last periodic heartbeat. */
     boolean hasAnnouncedLeases;
+    /** Whether the node is reachable and answers RepairRequest. The repair agent's thread reads this. */
+    volatile boolean servesRepairs;
 
     private volatile boolean hasAnnouncedStop;
     private long announcedStopNs;
@@ -124,6 +126,7 @@ public final class OwnerLink
         if (alive && nowNs - lastActivityNs > timeoutNs)
         {
             alive = false;
+            servesRepairs = false;
 
             return true;
         }

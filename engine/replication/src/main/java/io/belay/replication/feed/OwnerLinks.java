@@ -46,6 +46,12 @@ public final class OwnerLinks
         return null;
     }
 
+    /** Returns whether another node is reachable and answers RepairRequest. Thread-safe once all links have been added. */
+    public boolean servesRepairs(final int nodeId)
+    {
+        return to(nodeId).servesRepairs;
+    }
+
     /** See {@link OwnerLink#hasAnnouncedStop}. Thread-safe once all links have been added. */
     public boolean hasAnnouncedStop(final int nodeId)
     {
@@ -134,6 +140,7 @@ public final class OwnerLinks
 
         link.entries.allowBatches(Features.has(features, Features.WAL_BATCH));
         link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
+        link.servesRepairs = Features.has(features, Features.REPAIR);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)

@@ -1,6 +1,7 @@
 package io.belay.replication.feed;
 
 import io.belay.journal.CommonPoint;
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
@@ -220,13 +221,26 @@ public final class StandbyFeed
      */
     void onEntriesDeleted(final long missingPosition, final long position, final long txid)
     {
+        offerSummary(position, txid);
+        onCatchUpFailed("position " + missingPosition + " is no longer stored, and the standby cannot continue without it", null);
+    }
+
+    /** Fails the catch-up at unreadable entries that end at a position. The standby continues as if they had been deleted. */
+    void onEntriesDamaged(final long position, final long txid, final CorruptJournalException damage)
+    {
+        offerSummary(position, txid);
+        market.sharedStateWriter().onEntriesDamaged(position, txid);
+        onCatchUpFailed("the entries that end at position " + position + " are damaged. The standby continues once they are " +
+            "repaired, or from a snapshot at or after txid " + txid + ". Keep this journal: it may be the only copy", damage);
+    }
+
+    private void offerSummary(final long position, final long txid)
+    {
         if (txid <= slot.reportedTxid)
         {
             market.sharedStateWriter()
                 .setDeletedEntriesSummary(SnapshotHead.ofEntries(log.history(), position, txid, market.local().journalId));
         }
-
-        onCatchUpFailed("position " + missingPosition + " is no longer stored, and the standby cannot continue without it", null);
     }
 
     void onCatchUpFailed(final String reason, final RuntimeException cause)

@@ -43,6 +43,7 @@ public final class SharedMarketStates
         private volatile long ownerSnapshotTriggers;
         private volatile long surrenderedLeaseEpoch = Epoch.NONE;
         private volatile SnapshotHead deletedEntriesSummary;
+        private volatile DamageEnd damageEnd;
         private volatile int followedNodeId = MarketDefinition.NOBODY;
         private volatile long fenceEpoch = Epoch.NONE;
         private volatile EpochChain chain = new EpochChain();
@@ -89,6 +90,14 @@ public final class SharedMarketStates
         public SnapshotHead deletedEntriesSummary()
         {
             return deletedEntriesSummary;
+        }
+
+        /** Returns the last txid up to the damaged entries that the other replica lacks, or 0 if there are none. */
+        public long lastDamagedTxid()
+        {
+            final DamageEnd end = damageEnd;
+
+            return null == end ? 0 : end.txid();
         }
 
         /** Returns the last epoch whose read lease this process has permanently revoked, or {@link Epoch#NONE}. */
@@ -254,12 +263,24 @@ public final class SharedMarketStates
                 deletedEntriesSummary = head;
             }
 
+            /** Records that the other replica needs damaged entries, which end at the given position and txid. */
+            public void onEntriesDamaged(final long position, final long txid)
+            {
+                damageEnd = new DamageEnd(position, txid);
+            }
+
             /**
              * Records that the other replica has all entries up to a position. The summary of deleted entries is kept only if it
              * extends beyond that position.
              */
             public void onReplicaMatched(final long position)
             {
+                final DamageEnd end = damageEnd;
+                if (null != end && position >= end.position())
+                {
+                    damageEnd = null;
+                }
+
                 final SnapshotHead head = deletedEntriesSummary;
                 if (null != head && position >= head.numbers().position())
                 {
@@ -296,6 +317,19 @@ public final class SharedMarketStates
             {
                 followedNodeId = ownerNodeId;
                 fenceEpoch = epoch;
+            }
+
+            /** Records that the owner needs damaged entries, which end at the given position and txid. */
+            public void onEntriesDamaged(final long position, final long txid)
+            {
+                damageEnd = new DamageEnd(position, txid);
+            }
+
+            /** Records that the owner on another node needs no entry of the local journal. */
+            public void onRemoteOwnerMatched()
+            {
+                deletedEntriesSummary = null;
+                damageEnd = null;
             }
 
             public void setSuccessor(final long epoch)
@@ -362,6 +396,11 @@ public final class SharedMarketStates
         }
     }
 
+    /** The last of a market's unreadable entries. */
+    private record DamageEnd(long position, long txid)
+    {
+    }
+
     /** The local journal's history at the time when it accepted a session. */
     private record ReportedHistory(long session, MarketHistory history)
     {
@@ -389,6 +428,18 @@ public final class SharedMarketStates
     long journalCycleCount()
     {
         return journalCycleCount.get();
+    }
+
+    /** Stops offering snapshots in place of damaged entries. A catch-up that finds other damage records it again. */
+    public void onJournalRepaired()
+    {
+        statesByMarketId.values().forEach((state) -> state.damageEnd = null);
+    }
+
+    /** Returns the state of a market, or null if this node does not know the market. */
+    public SharedState find(final long marketId)
+    {
+        return statesByMarketId.get(marketId);
     }
 
     public SharedState get(final long marketId)

@@ -309,6 +309,12 @@ public final class AckPublisher implements ReplicaOutput
         return owner.stream.offer(staging, 0, heartbeat.limit());
     }
 
+    /** Announces to the other nodes that this node answers RepairRequest. */
+    public void announceRepair()
+    {
+        features |= Features.REPAIR;
+    }
+
     /** Announces to owners that this replica grants read leases, for at least one market. */
     public void announceReadLeases()
     {

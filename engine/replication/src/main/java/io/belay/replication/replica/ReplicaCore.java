@@ -334,7 +334,7 @@ public final class ReplicaCore
         if (nodeId != market.ownerNodeId)
         {
             // On the owner's node, the owner agent tracks what the standby lacks.
-            market.sharedStateWriter.setDeletedEntriesSummary(null);
+            market.sharedStateWriter.onRemoteOwnerMatched();
         }
 
         markDirty(market);

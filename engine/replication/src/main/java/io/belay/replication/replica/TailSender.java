@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.JournalReader;
 import io.belay.journal.MarketReader;
 import io.belay.journal.SnapshotHead;
 import io.belay.replication.FrameSink;
+import io.belay.replication.internal.repair.DamageSkippingReader;
 import io.belay.replication.log.ReplicationException;
 import io.belay.wire.Entry;
 import org.agrona.CloseHelper;
@@ -31,6 +34,7 @@ final class TailSender
         final long session;
         final long fromPosition;
         final long lastPosition;
+        JournalReader entries;
         MarketReader reader;
         boolean isBackPressured;
 
@@ -78,12 +82,13 @@ final class TailSender
             isBackPressured = false;
             if (null == reader)
             {
-                reader = new MarketReader(
-                    sink.newReader(market.marketId, fromPosition), market.marketId, fromPosition, this::classify, this);
+                entries = sink.newReader(market.marketId, fromPosition);
+                reader = new MarketReader(entries, market.marketId, fromPosition, this::classify, this);
             }
 
             final int count = reader.poll(READ_LIMIT);
-            if (0 == count && !isBackPressured && nextPosition() <= lastPosition)
+            final boolean isPrefetching = entries instanceof DamageSkippingReader skipping && skipping.isPrefetching();
+            if (0 == count && !isPrefetching && !isBackPressured && nextPosition() <= lastPosition)
             {
                 throw missing(market.history.lastPosition(), market.history.lastTxid());
             }
@@ -97,6 +102,11 @@ final class TailSender
          */
         private ReplicationException missing(final long lastDeletedPosition, final long lastDeletedTxid)
         {
+            if (entries instanceof DamageSkippingReader skipping && null != skipping.damage())
+            {
+                return damaged(lastDeletedPosition, lastDeletedTxid, skipping.damage());
+            }
+
             if (0 == lastDeletedTxid)
             {
                 market.sharedStateWriter.setDeletedEntriesSummary(
@@ -105,6 +115,18 @@ final class TailSender
 
             return new ReplicationException("market " + market.name + ": the owner requests position " +
                 nextPosition() + ", which is not in the local journal; retention has deleted it, or the file is missing", null);
+        }
+
+        /** Offers the owner a snapshot in place of unreadable entries, or a summary if they turn out to include no frame. */
+        private ReplicationException damaged(final long position, final long txid, final CorruptJournalException damage)
+        {
+            market.sharedStateWriter.onEntriesDamaged(position, txid);
+            market.sharedStateWriter.setDeletedEntriesSummary(
+                SnapshotHead.ofEntries(market.history, position, txid, sink.journalId()));
+
+            return new ReplicationException("market " + market.name + ": the owner requests position " + nextPosition() +
+                ", which is damaged in the local journal. The owner continues once it is repaired, or from a snapshot at or " +
+                "after txid " + txid + ". Keep this journal: it may be the only copy", damage);
         }
 
         void close()

@@ -7,6 +7,7 @@ import io.belay.journal.Journal;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.MarketReader;
 import io.belay.journal.SnapshotException;
+import io.belay.replication.internal.repair.DamageSkippingReader;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -22,6 +23,7 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
     private final long txid;
     /** The end of the search. The frame is committed, so it was durable locally before the search began. */
     private final long endSequence;
+    private final DamageSkippingReader entries;
     private final MarketReader reader;
     private final UnsafeBuffer found = new UnsafeBuffer(new byte[Entry.PREFIX_LENGTH]);
     private boolean isFound;
@@ -33,7 +35,9 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         endSequence = journal.durableSequence();
         try
         {
-            reader = MarketReader.open(journal, history.marketId(), positionNotAfter(), this::classify, this);
+            entries = new DamageSkippingReader(
+                journal, journal.newReader(journal.sequenceNotAfter(history.marketId(), positionNotAfter())));
+            reader = new MarketReader(entries, history.marketId(), positionNotAfter(), this::classify, this);
         }
         catch (final EntryRetiredException ex)
         {
@@ -80,13 +84,12 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         }
         catch (final CorruptJournalException ex)
         {
-            throw new SnapshotException(SnapshotException.Reason.FAILED, "the frame with txid " + txid +
-                " cannot be looked up: " + ex.getMessage(), ex);
+            throw unreadable(ex);
         }
 
         if (!isFound && reader.nextSequence() > endSequence)
         {
-            throw frameDeleted(); // Waiting for a later frame could block other snapshots forever.
+            throw notFound(); // Waiting for a later frame could block other snapshots forever.
         }
 
         return isFound ? found : null;
@@ -115,13 +118,24 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
 
         if (Entry.txid(buffer, offset) > txid)
         {
-            throw frameDeleted();
+            throw notFound();
         }
 
         buffer.getBytes(offset, found, 0, Entry.PREFIX_LENGTH);
         isFound = true;
 
         return false;
+    }
+
+    private SnapshotException notFound()
+    {
+        return null == entries.damage() ? frameDeleted() : unreadable(entries.damage());
+    }
+
+    private SnapshotException unreadable(final CorruptJournalException cause)
+    {
+        return new SnapshotException(SnapshotException.Reason.FAILED, "the frame with txid " + txid +
+            " cannot be looked up: " + cause.getMessage(), cause);
     }
 
     private SnapshotException frameDeleted()

@@ -60,7 +60,9 @@ public final class LocalSnapshotSourceState implements SnapshotSourceState
     @Override
     public long firstRetainedTxid(final long marketId)
     {
-        return Math.max(journal.firstTxid(marketId), sharedStates.get(marketId).baseTxid() + 1);
+        final SharedMarketStates.SharedState sharedState = sharedStates.get(marketId);
+
+        return Math.max(journal.firstTxid(marketId), Math.max(sharedState.baseTxid(), sharedState.lastDamagedTxid()) + 1);
     }
 
     @Override

@@ -96,6 +96,12 @@ public final class SnapshotReplicator
         return null;
     }
 
+    /** Requests a market's newest snapshot again, because the local copy has been lost. */
+    public void onSnapshotLost(final long marketId)
+    {
+        downloads.stream().filter((download) -> marketId == download.market.marketId()).forEach(this::queue);
+    }
+
     public int doWork(final long nowNs)
     {
         queueDueMarkets(nowNs);
@@ -111,11 +117,17 @@ public final class SnapshotReplicator
             if (null != current)
             {
                 current.isDue = false;
-                request(true, current.sharedState.lastTxidAtTrigger() + 1, nowNs);
+                request(true, lastLocalTxid(current.sharedState) + 1, nowNs);
             }
         }
 
         return work;
+    }
+
+    /** An owner may have fetched frames from its standby since its journal's last trigger. */
+    private static long lastLocalTxid(final SharedMarketStates.SharedState state)
+    {
+        return Math.max(state.lastTxidAtTrigger(), state.isOwned() ? state.durableTxid() : 0);
     }
 
     private void queueDueMarkets(final long nowNs)
@@ -128,12 +140,17 @@ public final class SnapshotReplicator
             {
                 download.retryNs = nowNs + RETRY_MAX_NS;
                 download.triggerCount = triggerCount;
-                if (!download.isDue)
-                {
-                    download.isDue = true;
-                    due.add(download);
-                }
+                queue(download);
             }
+        }
+    }
+
+    private void queue(final MarketDownload download)
+    {
+        if (!download.isDue)
+        {
+            download.isDue = true;
+            due.add(download);
         }
     }
 

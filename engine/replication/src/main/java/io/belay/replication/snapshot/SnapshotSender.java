@@ -1,5 +1,7 @@
 package io.belay.replication.snapshot;
 
+import java.util.function.Consumer;
+
 import io.belay.journal.Sha256;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotReader;
@@ -13,6 +15,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Serves snapshot downloads: sends the newest snapshot, or the remainder of one that the requester has partly received.
@@ -24,6 +27,9 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
     private final SnapshotSourceState markets;
     private final SnapshotOutput output;
     private final ErrorHandler errorHandler;
+    /** For each node, the snapshot that it last requested from the first byte. */
+    private final Int2ObjectHashMap<StoredSnapshot> lastStarted = new Int2ObjectHashMap<>();
+    private Consumer<StoredSnapshot> onSuspect = (snapshot) -> { };
 
     public SnapshotSender(
         final int nodeId,
@@ -39,6 +45,12 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
         this.markets = markets;
         this.output = output;
         this.errorHandler = errorHandler;
+    }
+
+    /** Sets the listener for snapshots that may be damaged, because they cannot be read or are downloaded repeatedly. */
+    public void onSuspect(final Consumer<StoredSnapshot> listener)
+    {
+        onSuspect = listener;
     }
 
     @Override
@@ -80,6 +92,11 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
         @Override
         protected void refuse(final RuntimeException cause)
         {
+            if (null != cause && null != reader)
+            {
+                onSuspect.accept(reader.snapshot());
+            }
+
             respondWithoutSnapshot(null == cause ? ResponseCode.BAD_FRAME : ResponseCode.SERVER_INTERNAL);
             if (null != cause)
             {
@@ -103,6 +120,11 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             }
             else if (null != newest)
             {
+                if (newest.equals(lastStarted.put(request.fromNodeId(), newest)))
+                {
+                    onSuspect.accept(newest);
+                }
+
                 open(store.open(newest), 0);
             }
             else if (!areEntriesDeleted || !beginHeadOnly(entries))
