@@ -115,7 +115,14 @@ enum Act
 
     /** Without this, a gateway would rarely start while a deposed primary still responds. */
     DEPOSED_PRIMARY(4, true, SimActs::deposePrimary, Mix::hasRunner),
-    RUNNER_REPAIR(10, true, SimActs::repairWithRunner, Mix::hasRunner);
+    RUNNER_REPAIR(10, true, SimActs::repairWithRunner, Mix::hasRunner),
+
+    UNREADABLE_ENTRIES(20, true, (acts) -> acts.damage().damage(), Mix.REPAIRS::equals),
+    SCRUB(40, true, (acts) -> acts.damage().scrub(), Mix.REPAIRS::equals),
+    WRONG_REPAIR_ENTRY(40, true, (acts) -> acts.damage().offerWrongEntry(), Mix.REPAIRS::equals),
+    DISTURBED_REPAIR(40, false, (acts) -> acts.network().disturbRepairs(), Mix.REPAIRS::equals),
+    /** Without this, the nodes would rarely have many frames in common. */
+    HEALED_NODES(8, true, SimActs::repair, Mix.REPAIRS::equals);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;

@@ -74,11 +74,13 @@ enum Mix
     RUNNER_MANUAL(2),
 
     /** Like ARBITER, with a state machine as in RUNNER. */
-    RUNNER_ARBITER(2);
+    RUNNER_ARBITER(2),
+    /** Like CHANGES, but entries become unreadable on both nodes, which repair each other. */
+    REPAIRS(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
-        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner()).toList();
+        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner() && REPAIRS != mix).toList();
 
     final int nodeCount;
 
@@ -96,7 +98,7 @@ enum Mix
     boolean isOperated()
     {
         return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this ||
-            LEASES_MANUAL == this || KV_MANUAL == this || RUNNER_MANUAL == this;
+            LEASES_MANUAL == this || KV_MANUAL == this || RUNNER_MANUAL == this || REPAIRS == this;
     }
 
     /** Returns whether standbys take over automatically. */

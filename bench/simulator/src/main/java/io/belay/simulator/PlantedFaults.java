@@ -868,7 +868,32 @@ final class PlantedFaults
             edit("GatewayCycle", "primary.txid() >= openTxid && ", "")),
         fault("mistake-a-retry-for-a-loss", "a repeated reply may overtake a status",
             Mix.RUNNER_MANUAL, 9,
-            edit("GatewayCycle", "primary.lastSequence() < commands", "primary.received() < commands")));
+            edit("GatewayCycle", "primary.lastSequence() < commands", "primary.received() < commands")),
+
+        fault("repair-with-a-corrupt-entry", "a fetched entry must match its checksum",
+            Mix.REPAIRS, 1,
+            edit("RepairPlan", " || !crc.matches(buffer, offset, length)", "")),
+        fault("repair-from-another-cluster", "a fetched entry must have the same origin",
+            Mix.REPAIRS, 1,
+            edit("LostEntries", "CommonPoint.isOtherCluster(origin, sourceOrigin)", "false")),
+        fault("repair-from-an-abandoned-history", "a fetched entry must match the local epoch chain",
+            Mix.REPAIRS, 1,
+            edit("LostEntries", "isInLocalHistory(buffer, offset) ?", "true ?")),
+        fault("repair-without-filling-the-gap", "the fetched entries must fill the gap exactly",
+            Mix.REPAIRS, 1,
+            edit("RepairPlanner", "unfilled > 0 || !open.isEmpty()", "false")),
+        fault("serve-repairs-only-up-to-own-damage", "two damaged nodes repair each other",
+            Mix.REPAIRS, 1,
+            edit("RepairSession", "new DamageSkippingReader(journal, ", "(")),
+        fault("await-a-lost-repair-response", "a repair request is repeated",
+            Mix.REPAIRS, 1,
+            edit("RepairClient", "nowNs - activityNs > TIMEOUT_NS", "false")),
+        fault("stop-all-markets-at-damage", "damage affects only the markets that it touches",
+            Scenario.DAMAGED_FRAME_WITHOUT_A_SNAPSHOT, 1,
+            edit("DamageSkippingReader", "SalvageReader.open(journal, ", "journal.newReader(")),
+        fault("ignore-the-snapshot-after-damage", "a later snapshot replaces damaged entries",
+            Scenario.DAMAGED_FRAME_AT_THE_OWNER, 1,
+            edit("LocalSnapshotSourceState", "sharedState.lastDamagedTxid()", "0")));
 
     private PlantedFaults()
     {

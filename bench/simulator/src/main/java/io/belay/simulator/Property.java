@@ -128,6 +128,10 @@ enum Property
     ALIVE("markets accept appends once faults are healed"),
     /** When a node can no longer store anything, every market that may fail over or run degraded does so within a time limit. */
     GOES_ON("markets fail over in time where permitted"),
+    /** A repaired file has exactly the entries that it had before the damage, in each market's order. */
+    RESTORED("a repair restores what was lost"),
+    /** Once all other faults are healed, a damaged file is repaired if the other node has its lost entries. */
+    REPAIRED("damage is repaired from the other node"),
     /** No agent reaches an impossible state. */
     SANE("no agent reaches an impossible state"),
     /** No {@code assert} statement of the product fails. */

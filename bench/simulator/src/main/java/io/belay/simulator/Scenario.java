@@ -58,6 +58,16 @@ enum Scenario
     HANDED_OVER_IN_FLIGHT(SimScript::handOverInFlight),
     /** R20: a new standby is assigned while the old one, which has the degraded-mode permit, is unreachable. */
     ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack),
+    /** ALIVE: the standby's disk is replaced while the owner cannot read a frame that precedes a snapshot. */
+    DAMAGED_FRAME_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.ALPHA)),
+    /** ALIVE: the same with the roles exchanged. */
+    DAMAGED_FRAME_AT_THE_STANDBY(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.BETA)),
+    /** ALIVE: the standby's disk is replaced while the owner cannot read a control entry, and there is no snapshot. */
+    DAMAGED_CONTROL_ENTRY_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseControlEntry(SimWorld.ALPHA)),
+    /** ALIVE: the same with the roles exchanged. */
+    DAMAGED_CONTROL_ENTRY_AT_THE_STANDBY(Mix.SNAPSHOTS, (script) -> script.damage().loseControlEntry(SimWorld.BETA)),
+    /** ALIVE: the only copy of a frame is unreadable, and there is no snapshot. Only that market stops. */
+    DAMAGED_FRAME_WITHOUT_A_SNAPSHOT(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameWithoutSnapshot()),
     /** LEASED: the standby is promoted in a partition. Its clock is as fast, and the owner's as slow, as leases allow. */
     LEASE_PROMOTION_IN_A_PARTITION(Mix.LEASES, (script) -> script.leases().promoteInAPartition()),
     /** LEASED: the standby restarts in a partition, and is promoted at once. */

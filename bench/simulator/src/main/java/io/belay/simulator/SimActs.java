@@ -138,6 +138,11 @@ final class SimActs
         return network;
     }
 
+    SimDamage damage()
+    {
+        return new SimDamage(world);
+    }
+
     SimDiskFaults disks()
     {
         return disks;

@@ -1,8 +1,16 @@
 package io.belay.simulator;
 
 import java.nio.file.Path;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
+import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The disk of a simulated node. Fsynced entries survive every crash of the process, unless a disk fault is injected.
@@ -10,6 +18,9 @@ import io.belay.journal.MemoryJournal;
 final class SimDisk
 {
     private static final int TAIL_COUNT_MAX = 60;
+
+    /** The sequences of the entries that the node cannot read. */
+    final NavigableSet<Long> unreadable = new TreeSet<>();
 
     private final long journalId;
     private final SimRandom random;
@@ -34,6 +45,31 @@ final class SimDisk
     MemoryJournal journal()
     {
         return journal;
+    }
+
+    /** Returns copies of the fsynced entries as they were written, by sequence. */
+    NavigableMap<Long, UnsafeBuffer> entries()
+    {
+        final NavigableMap<Long, UnsafeBuffer> entries = new TreeMap<>();
+        try (JournalReader reader = journal.newReader(journal.firstSequence()))
+        {
+            reader.poll((sequence, buffer, offset, length) ->
+            {
+                final byte[] bytes = new byte[length];
+                buffer.getBytes(offset, bytes);
+                entries.put(sequence, new UnsafeBuffer(bytes));
+
+                return true;
+            }, Integer.MAX_VALUE);
+        }
+
+        return entries;
+    }
+
+    /** Returns whether an entry of this disk has a position, and has not been superseded. */
+    boolean isLive(final DirectBuffer entry)
+    {
+        return journal.markets().get(Entry.marketId(entry, 0)).chain().holds(entry, 0);
     }
 
     /** Makes the next fsync fail, after which the journal stays failed until the process restarts. */

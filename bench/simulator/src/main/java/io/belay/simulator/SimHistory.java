@@ -289,8 +289,10 @@ final class SimHistory
         }
 
         final SimEntry last = covered.get(covered.size() - 1);
-        final boolean isFrameless = 0 == base.txid && covered.stream().noneMatch(SimEntry::isFrame);
-        Property.S13.check((isFrameless || (last.isFrame() && last.txid == base.txid)) && last.position == base.position,
+        // A summary of control entries may replace no frame.
+        final boolean hasFrames = live.frames.size() >= base.txid &&
+            covered.stream().filter(SimEntry::isFrame).toList().equals(live.frames.subList(0, (int)base.txid));
+        Property.S13.check((hasFrames || (last.isFrame() && last.txid == base.txid)) && last.position == base.position,
             () -> name + " continues from " + base + ", but the entry at that position is " + last);
         final List<SimEntry> dead = new ArrayList<>(live.entries);
         dead.removeAll(covered);

@@ -14,6 +14,7 @@ final class SimNetwork
 {
     private static final int MESSAGE_LENGTH_MAX = 1 << 20;
     private static final int SNAPSHOT_MESSAGE_LENGTH_MAX = 512;
+    private static final int REPAIR_MESSAGE_LENGTH_MAX = 120;
 
     private final SimRandom random;
     private final int[] nodeIds;
@@ -96,6 +97,18 @@ final class SimNetwork
     SimChannel snapshotsTo(final int nodeId)
     {
         return shortChannel("snapshots to " + nodeId);
+    }
+
+    /** Returns the channel to a node's repair agent. Its messages are shorter than most entries. */
+    SimChannel repairsTo(final int nodeId)
+    {
+        return channels.computeIfAbsent(
+            "repairs to " + nodeId, (name) -> new SimChannel(name, this, random, REPAIR_MESSAGE_LENGTH_MAX));
+    }
+
+    List<SimReceiver.Lane> repairLanes()
+    {
+        return lanesToAll(this::repairsTo);
     }
 
     /** Returns a channel between file pullers and file servers, also with short messages. */

@@ -118,7 +118,16 @@ final class SimNetworkFaults
     /** Delays, drops or corrupts messages of a snapshot transfer, or resets its stream. The snapshot agents must detect this. */
     void disturbSnapshots()
     {
-        final SimReceiver.Lane lane = random.any(world.network().snapshotLanes());
+        disturbTransfer(random.any(world.network().snapshotLanes()));
+    }
+
+    void disturbRepairs()
+    {
+        disturbTransfer(random.any(world.network().repairLanes()));
+    }
+
+    private void disturbTransfer(final SimReceiver.Lane lane)
+    {
         if (null == lane || lane.isEnded)
         {
             return;
@@ -266,6 +275,7 @@ final class SimNetworkFaults
         world.network().ackLanes().forEach(SimNetworkFaults::heal);
         world.network().appendLanes().forEach(SimNetworkFaults::heal);
         world.network().snapshotLanes().forEach(SimNetworkFaults::heal);
+        world.network().repairLanes().forEach(SimNetworkFaults::heal);
     }
 
     private static void heal(final SimReceiver.Lane lane)

@@ -76,6 +76,7 @@ final class SimNode
     private JournalAgent journal;
     private CoordinatorArbiter arbiter;
     private SimSnapshots snapshots;
+    private SimRepairs repairs;
 
     SimNode(final int nodeId, final SimWorld world, final long nanoOffset)
     {
@@ -152,6 +153,11 @@ final class SimNode
             return;
         }
 
+        if (null != repairs)
+        {
+            repairs.step();
+        }
+
         if (null != snapshots)
         {
             world.tally().steps++;
@@ -167,6 +173,12 @@ final class SimNode
     SimSnapshots snapshots()
     {
         return snapshots;
+    }
+
+    /** Returns the repairs of the running process, or null if the mix has none. */
+    SimRepairs repairs()
+    {
+        return repairs;
     }
 
     /** Pauses the whole process. */
@@ -249,8 +261,8 @@ final class SimNode
             instance,
             this::nanoTime,
             new HybridLogicalClock(this::wallMs),
-            disk.journal(),
-            new JournalFrameSink(disk.journal(), this::onAppended),
+            new SimDamagedJournal(disk.journal(), disk.unreadable),
+            new JournalFrameSink(new SimDamagedJournal(disk.journal(), disk.unreadable), this::onAppended),
             new SimStreams(),
             this::onError);
         followed.clear();
@@ -274,6 +286,7 @@ final class SimNode
         final Map<Integer, String> names = new LinkedHashMap<>();
         world.nodes().forEach((node) -> names.put(node.nodeId, "n" + node.nodeId));
         replication.connect(names);
+        repairs = Mix.REPAIRS == world.mix() ? connectRepairs() : null;
         for (final MarketDefinition market : world.markets())
         {
             final MarketHistory history = disk.journal().markets().getOrCreate(market.marketId());
@@ -288,6 +301,16 @@ final class SimNode
         {
             world.markets().forEach((market) -> arbiter.files().onChange(market.marketId(), FileFate.MISSING));
         }
+    }
+
+    private SimRepairs connectRepairs()
+    {
+        final SimRepairs created = new SimRepairs(world, this, replication);
+        created.agent().inbound(listen(world.network().repairsTo(nodeId), null, SimReceiver.ALL_SOURCES));
+        world.nodes().stream().filter((node) -> node != this).forEach(
+            (node) -> created.agent().addPeer(node.nodeId, open(world.network().repairsTo(node.nodeId), (message) -> { })));
+
+        return created;
     }
 
     private boolean onAppended(final long sequence, final DirectBuffer buffer, final int offset, final int length)

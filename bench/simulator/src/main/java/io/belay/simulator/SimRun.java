@@ -165,6 +165,11 @@ final class SimRun
             drill.checkFilesKnown();
         }
 
+        if (Mix.REPAIRS == world.mix())
+        {
+            acts.damage().checkRepaired();
+        }
+
         if (world.mix().failsOver())
         {
             new SimFailover(world).run();

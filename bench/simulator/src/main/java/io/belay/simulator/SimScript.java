@@ -62,6 +62,12 @@ final class SimScript
         return new SimLeaseScript(world);
     }
 
+    /** Returns the steps of the scenarios about damaged entries. */
+    SimDamageScript damage()
+    {
+        return new SimDamageScript(world);
+    }
+
     /** Returns the steps of the scenarios about the key-value store. */
     SimStoreScript store()
     {
