@@ -99,6 +99,14 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} cannot write its journal: the disk is full or has failed."
           runbook: "/usr/share/doc/belay/manual/runbooks/disk-full.md#the-journal-cannot-be-written"
+      - alert: BelayFileDamaged
+        expr: belay_damaged_files > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "Node {{ $labels.node }} cannot repair a damaged file; 'belay status' says why."
+          runbook: "/usr/share/doc/belay/manual/runbooks/disk-corrupt.md"
       - alert: BelayCoordinatorsSilent
         expr: max by (job) (belay_coordinators_silent) == 1
         for: 1m
@@ -265,6 +273,14 @@ groups:
         annotations:
           summary: "Coordinators that are unreachable or behind: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/coordinators-down.md#one-coordinator-is-down"
+      - alert: BelayDamageFound
+        expr: increase(belay_damage_found_total[1h]) > 0
+        for: 0s
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.node }} has found a damaged file; check its disk."
+          runbook: "/usr/share/doc/belay/manual/runbooks/disk-corrupt.md"
       - alert: BelayTaskBlocked
         expr: belay_task_blocked == 1
         for: 5m

@@ -1277,6 +1277,22 @@ tests:
       - expr: count(ALERTS{alertname="BelayStateMachineSnapshotOld",alertstate="firing"})
         eval_time: 8m
         exp_samples: [{ value: 1 }]
+  - name: A damaged file is repaired, and later another stays damaged
+    interval: 1m
+    input_series:
+      - { series: 'belay_damaged_files{job="belay",instance="a",node="alpha"}', values: 0x2 1 0x3 1x10 }
+      - { series: 'belay_damage_found_total{job="belay",instance="a",node="alpha"}', values: 0x2 1x4 2x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayDamageFound",alertstate="firing"})
+        eval_time: 2m
+      - expr: count(ALERTS{alertname="BelayDamageFound",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayFileDamaged",alertstate="firing"})
+        eval_time: 6m
+      - expr: count(ALERTS{alertname="BelayFileDamaged",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ value: 1 }]
   - name: A background task is blocked briefly, and later another stays blocked
     interval: 1m
     input_series:

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
@@ -104,6 +105,8 @@ import org.agrona.SystemUtil;
  * @param hasColdTier         whether {@code belay.files.cold} is set, so that monitoring expects a backup.
  * @param leaseReads          for the market of each key-value store, whether read leases are enabled
  *                            ({@code belay.kv.NAME.lease.reads}; default true).
+ * @param scrubIntervalMs     the time between the starts of two passes that verify all sealed files and snapshots
+ *                            ({@code belay.journal.scrub.interval}; default 7 days).
  */
 @PublicApi
 public record NodeConfig(
@@ -141,7 +144,8 @@ public record NodeConfig(
     GroupMembers group,
     CoordinatorConfig coordinator,
     boolean hasColdTier,
-    Map<String, Boolean> leaseReads)
+    Map<String, Boolean> leaseReads,
+    long scrubIntervalMs)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -260,6 +264,27 @@ public record NodeConfig(
         }
     }
 
+    /** Creates a configuration with the components of version 0.3.0, and the defaults of all later ones. */
+    public NodeConfig(
+        final NodeAddress self, final Map<String, NodeAddress> nodes, final List<MarketDefinition> markets,
+        final Path directory, final Map<String, String> aeron, final boolean driverEmbedded, final boolean driverPrivate,
+        final long driverTimeoutNs, final DriverProfile driverProfile, final Threading threading, final Idle idle,
+        final NodeScheduling scheduling, final long gatherNs, final int frameLengthMax, final int clientWindow,
+        final int marketWindow, final long heartbeatIntervalNs, final long replicaTimeoutNs, final long diskTimeoutNs,
+        final long retryIntervalNs, final WriteMode writeMode, final Batches batches, final long cycleBytes,
+        final long retentionBytes, final long retentionAgeMs, final long readersKeepBytes, final int walTermBytes,
+        final int walMtuBytes, final int loopbackMtuBytes, final OperatorGroup operators, final LinkConfig link,
+        final GroupMembers group, final CoordinatorConfig coordinator, final boolean hasColdTier,
+        final Map<String, Boolean> leaseReads)
+    {
+        this(
+            self, nodes, markets, directory, aeron, driverEmbedded, driverPrivate, driverTimeoutNs, driverProfile, threading,
+            idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
+            diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
+            walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
+            TimeUnit.DAYS.toMillis(7));
+    }
+
     /**
      * Reads and validates all settings of a node. Afterwards, {@link Settings#warnings()} lists the settings that are valid but
      * probably unintended.
@@ -332,7 +357,8 @@ public record NodeConfig(
             CoordinatorConfig.membersIn(settings),
             CoordinatorConfig.embedded(settings, settings.path("belay.dir")),
             !settings.text(FilesKeys.COLD, "").isEmpty(),
-            new KvKeys(settings).leaseReads());
+            new KvKeys(settings).leaseReads(),
+            settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS);
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         FilesKeys.check(settings);

@@ -1,7 +1,5 @@
 package io.belay.node;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 import java.nio.charset.StandardCharsets;
 
 import io.aeron.Aeron;
@@ -10,6 +8,8 @@ import io.belay.node.MetricDefinition.Unit;
 import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Creates and decodes the Aeron counters that publish a node's status. The status of its markets is in the {@link MarketTable}.
@@ -89,6 +89,12 @@ public final class NodeCounters
             "retransmissions that the node's media drivers have requested because incoming datagrams were missing"),
         LINK_RETRANSMITS(141, "link-retransmits", "link.retransmits", Unit.TOTAL,
             "retransmissions that the node's media drivers have sent because outgoing datagrams were missing"),
+        SCRUBBED_BYTES(110, "scrubbed-bytes", "scrubbedBytes", Unit.TOTAL,
+            "bytes of journal files and snapshots verified from the device"),
+        DAMAGED_FILES(111, "damaged-files", "damagedFiles", Unit.COUNT,
+            "journal files and snapshots that are known to be damaged, and have not been repaired"),
+        DAMAGE_FOUND(112, "damage-found", "damageFound", Unit.TOTAL, "journal files and snapshots found to be damaged"),
+        FILES_REPAIRED(113, "files-repaired", "filesRepaired", Unit.TOTAL, "damaged files that were repaired or replaced"),
         /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link io.belay.node.status.LinkStatus.Network}. */

@@ -54,7 +54,11 @@ public record Event(
         /** The markets stopped accepting appends because their standby is unavailable. */
         PAUSED,
         /** The markets accept appends again. The duration is the length of the pause. */
-        RESUMED;
+        RESUMED,
+        /** A journal file or a snapshot was found to be corrupt, unreadable or missing. */
+        DAMAGED,
+        /** A damaged file was repaired or replaced. The duration is the time since the damage was found. */
+        REPAIRED;
 
         /** Returns the name under which this kind is stored and printed. */
         public String storedName()

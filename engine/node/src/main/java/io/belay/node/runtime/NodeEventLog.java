@@ -83,7 +83,13 @@ public final class NodeEventLog
 
     void add(final Event.Kind kind, final String market, final String what, final String cause, final long durationNs)
     {
-        queue.add(Event.of(node, kind, null == market ? List.of() : List.of(market), what, cause, durationNs));
+        addForMarkets(kind, null == market ? List.of() : List.of(market), what, cause, durationNs);
+    }
+
+    void addForMarkets(
+        final Event.Kind kind, final List<String> markets, final String what, final String cause, final long durationNs)
+    {
+        queue.add(Event.of(node, kind, markets, what, cause, durationNs));
     }
 
     /** Logs a command before it runs, and waits for the fsync unless the caller is refused. */

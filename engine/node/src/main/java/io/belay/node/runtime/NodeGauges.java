@@ -1,8 +1,16 @@
 package io.belay.node.runtime;
 
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
 import io.aeron.Counter;
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.Journal;
+import io.belay.journal.internal.Scrubber;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.internal.TaskProblem;
@@ -17,13 +25,6 @@ import io.belay.replication.JournalFrameSink;
 import io.belay.replication.OwnerAgent;
 import io.belay.sbe.client.RefusalCode;
 import org.agrona.CloseHelper;
-
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
 
 /**
  * Updates the node's Aeron counters. Each counter is written by the thread of the agent that it describes.
@@ -148,6 +149,15 @@ public final class NodeGauges implements AutoCloseable
     {
         set(NodeField.BLOCKED_TASKS, problems.isEmpty() ? 0 : problems.stream().filter(TaskProblem::isBlocked).count());
         set(NodeField.JOURNAL_EXPIRED_BYTES, expiredBytes);
+    }
+
+    /** Called on the scrubber's thread. */
+    void scrubber(final Scrubber scrubber)
+    {
+        set(NodeField.SCRUBBED_BYTES, scrubber.scrubbedBytes());
+        set(NodeField.DAMAGED_FILES, scrubber.damage().size());
+        set(NodeField.DAMAGE_FOUND, scrubber.damagedCount());
+        set(NodeField.FILES_REPAIRED, scrubber.repairedCount());
     }
 
     /** Called on the thread of the coordinator client. */

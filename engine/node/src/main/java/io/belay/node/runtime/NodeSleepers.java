@@ -13,8 +13,9 @@ import org.agrona.CloseHelper;
  * @param owner     for the thread that accepts appends.
  * @param journal   for the thread that writes the journal, which may be the same thread.
  * @param snapshots for the thread that stores snapshots.
+ * @param repairs   for the thread that exchanges the entries of damaged files.
  */
-record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots) implements AutoCloseable
+record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots, Sleeper repairs) implements AutoCloseable
 {
     static NodeSleepers of(final NodeConfig config, final String aeronDirectory)
     {
@@ -22,12 +23,12 @@ record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots) implement
         final Sleeper owner = Sleeper.ofAgent(directory);
         final Sleeper journal = Threading.SHARED == config.threading() ? owner.ofLodger() : Sleeper.ofAgent(directory);
 
-        return new NodeSleepers(owner, journal, Sleeper.ofCaller(directory));
+        return new NodeSleepers(owner, journal, Sleeper.ofCaller(directory), Sleeper.ofCaller(directory));
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(owner, journal, snapshots);
+        CloseHelper.quietCloseAll(owner, journal, snapshots, repairs);
     }
 }

@@ -13,6 +13,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.config.Endpoint;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.ReplicationStreams;
+import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
@@ -41,6 +42,9 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public static final int ACK_STREAM_ID = 1002;
     public static final int PEER_STREAM_ID = 1003;
     public static final int SNAPSHOT_STREAM_ID = 1004;
+    public static final int REPAIR_STREAM_ID = 1010;
+    /** Half a term is in flight at most, so a repair queues little in front of live appends. */
+    public static final int REPAIR_TERM_BYTES = 256 << 10;
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
     private static final int PEER_TERM_BYTES = 1 << 16;
     /** Unlike a standby's acknowledgement stream, the local one never carries an entry. */
@@ -56,6 +60,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private final Streams ownerStreams;
     private final Streams journalStreams;
     private final Streams snapshotStreams;
+    private final Streams repairStreams;
     private final NodeConfig config;
     private final int mtuBytes;
     private final ErrorHandler errorHandler;
@@ -77,6 +82,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         ownerStreams = streams.ofThread(sleepers.owner(), driverThread);
         journalStreams = streams.ofThread(sleepers.journal(), driverThread);
         snapshotStreams = streams.ofThread(sleepers.snapshots(), driverThread);
+        repairStreams = streams.ofThread(sleepers.repairs(), driverThread);
         this.config = config;
         mtuBytes = links.mtuBytes(config);
         this.errorHandler = errorHandler;
@@ -278,6 +284,20 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public InboundStream snapshotsFromOthers()
     {
         return fromPeers(snapshotStreams, SNAPSHOT_STREAM_ID, SourceListener.NONE);
+    }
+
+    /** Connects the repair agent to those of all other nodes. */
+    void connect(final RepairAgent agent)
+    {
+        agent.inbound(fromPeers(repairStreams, REPAIR_STREAM_ID, SourceListener.NONE));
+        for (final NodeAddress peer : config.nodes().values())
+        {
+            if (peer.id() != config.self().id())
+            {
+                final String channel = Channels.udp(peer.endpoint(), config.walMtuBytes(), REPAIR_TERM_BYTES);
+                agent.addPeer(peer.id(), openToPeer(repairStreams, peer, channel, REPAIR_STREAM_ID));
+            }
+        }
     }
 
     @Override

@@ -1,5 +1,19 @@
 package io.belay.node.runtime;
 
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.FileReporter;
@@ -10,8 +24,8 @@ import io.belay.fanout.LiveLogWriter;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
-import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.internal.Scrubber;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
@@ -63,19 +77,6 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
-
 /**
  * Creates a node's agents, connects them to their streams and gauges, and starts their threads.
  */
@@ -102,7 +103,7 @@ public final class NodeWiring implements AutoCloseable
     private final NodeErrors errors;
     private final NodeFailureHandler failures;
     private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
-    private final SnapshotStore snapshots;
+    private final FileSnapshotStore snapshots;
     private final Replication replication;
     private final Long2ObjectHashMap<MarketGauges> marketGauges = new Long2ObjectHashMap<>();
     private final SecondTimer ownerSecond = new SecondTimer(nanoClock);
@@ -116,6 +117,7 @@ public final class NodeWiring implements AutoCloseable
     private FileReporter files;
     private TaskMonitor tasks;
     private ReaderRetentionAgent readerRetention;
+    private ScrubAgent scrubber;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
 
@@ -270,6 +272,7 @@ public final class NodeWiring implements AutoCloseable
             }
         });
         wireStoredBatches(gauges);
+        wireScrubber(gauges, eventLog);
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
@@ -310,6 +313,15 @@ public final class NodeWiring implements AutoCloseable
                 "store a newer snapshot of it"));
 
         return Stream.concat(markets, null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
+    }
+
+    private void wireScrubber(final NodeGauges gauges, final NodeEventLog eventLog)
+    {
+        scrubber = new ScrubAgent(config, journal, snapshots, replication, live,
+            new ScrubAgent.Reporting(errors, eventLog, gauges, marketNames()::get));
+        streams.connect(scrubber.repairAgent());
+        tasks.watch("repair", scrubber::repairProblem);
+        tasks.watch("scrub", scrubber::scrubProblem);
     }
 
     private CommandRegistry wireCommands(final NodeEventLog eventLog)
@@ -469,6 +481,10 @@ public final class NodeWiring implements AutoCloseable
         threads.start(reports, reports.idleStrategy());
         threads.start(tasks.watchThread("housekeeping", journal.housekeeping()), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
+        threads.start(tasks.watchThread("scrubber", scrubber),
+            new SleepingIdleStrategy(TimeUnit.MILLISECONDS.toNanos(Scrubber.IDLE_MS)));
+        threads.start(tasks.watchThread("repair-transfer", scrubber.repairAgent()),
+            new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
         threads.start(tasks, new SleepingIdleStrategy(TaskMonitor.INTERVAL_NS));
         if (null != arbiter)
         {

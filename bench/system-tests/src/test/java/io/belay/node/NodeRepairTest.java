@@ -1,0 +1,255 @@
+package io.belay.node;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.belay.fanout.BelayReader;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
+import io.belay.journal.Cycle;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.cycle.CycleName;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.transport.Await;
+import io.belay.wire.TestLevel;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/** Running nodes contain damage to their files, and repair it from each other. */
+@Tag("slow")
+class NodeRepairTest
+{
+    private static final String ETH = "ETH-USD";
+    private static final String SCRUB_INTERVAL = "belay.journal.scrub.interval";
+    private static final int ROUND_COUNT = Integer.getInteger("belay.test.rounds", TestLevel.count(5, 5, 200));
+    private static final int SECTOR_BYTES = 4096;
+    private static final int ETH_FRAME_COUNT = 300;
+    private static final int BTC_FRAME_COUNT = 50;
+    /** An offset of the first file that lies among the long frames of BTC-USD. */
+    private static final int BTC_OFFSET = 2_000_000;
+
+    private Cluster cluster;
+
+    private enum Fault
+    {
+        FLIPPED_BIT, ZEROED_SECTOR, TRUNCATED, MISSING
+    }
+
+    @BeforeEach
+    void create(@TempDir final Path directory)
+    {
+        cluster = Cluster.withDriver(directory).with("belay.markets", BTC + "," + ETH).with("belay.replica.timeout", "5s");
+    }
+
+    @AfterEach
+    void close()
+    {
+        cluster.close();
+    }
+
+    /** Fills one file on each node, and waits until it has been scrubbed. By default, only a read then finds damage in it. */
+    private void start()
+    {
+        cluster.startNodes().alpha().awaitOwner(ETH, 2);
+        cluster.market(ETH).append(ALPHA, ETH_FRAME_COUNT / 2, 200);
+        cluster.market(BTC).append(ALPHA, BTC_FRAME_COUNT / 2, 100_000);
+        cluster.market(ETH).append(ALPHA, ETH_FRAME_COUNT / 2, 200);
+        cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, BTC_FRAME_COUNT / 2, 100_000));
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            Await.until("the first file is scrubbed", () -> value(node, NodeField.SCRUBBED_BYTES) > 3_500_000);
+            Await.until("the snapshot is stored", () -> BTC_FRAME_COUNT == cluster.node(node).market(BTC).snapshotTxid());
+        }
+    }
+
+    @Test
+    void shouldContainDamageThatNoNodeCanRepair() throws IOException
+    {
+        start();
+        cluster.beta().crash();
+        IoUtil.delete(cluster.directoryOf(BETA).toFile(), false);
+        inject(Fault.FLIPPED_BIT, sealed(ALPHA).get(0).path(), BTC_OFFSET);
+
+        cluster.start(BETA).awaitWell(BTC);
+        cluster.beta().awaitWell(ETH);
+
+        assertEquals(ETH_FRAME_COUNT, JournalContent.of(cluster.directoryOf(BETA)).frames(ETH).size());
+        read(ETH, ETH_FRAME_COUNT);
+        assertEquals(BTC_FRAME_COUNT + 1, cluster.market(BTC).append(ALPHA, 1, 8));
+        assertEquals(2, cluster.alpha().market(BTC).w());
+        Await.until("status reports the damage", () -> belay("status", cluster.directoryOf(ALPHA)).out().contains("BLOCKED"));
+        expect(1, "task repair BLOCKED: " + sealed(ALPHA).get(0).path(), belay("status", cluster.directoryOf(ALPHA)));
+        expect(1, "repair BLOCKED", belay("cluster", "status", "--config", cluster.file(ALPHA)));
+        assertEquals(1, value(ALPHA, NodeField.DAMAGED_FILES));
+    }
+
+    /** The reader finds the owner's damage, and the owner's request finds the standby's. */
+    @Test
+    void shouldRepairBothNodesWhileAReaderWaits() throws IOException
+    {
+        start();
+        final long epoch = cluster.alpha().market(BTC).epoch();
+        inject(Fault.FLIPPED_BIT, sealed(ALPHA).get(0).path(), BTC_OFFSET);
+        inject(Fault.FLIPPED_BIT, sealed(BETA).get(0).path(), BTC_OFFSET / 2);
+
+        read(BTC, BTC_FRAME_COUNT);
+
+        awaitRepairs(ALPHA, 1);
+        awaitRepairs(BETA, 1);
+        assertJournalsEqual();
+        assertEquals(epoch, cluster.alpha().market(BTC).epoch());
+        Await.until("the event is logged", () -> belay("events", cluster.directoryOf(BETA)).out().contains("has been repaired"));
+    }
+
+    @Test
+    void shouldReplaceDamagedSnapshotOnOwnerAndStandby() throws IOException
+    {
+        cluster.with(SCRUB_INTERVAL, "1ms").startNodes();
+        cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, 1, 8));
+        Await.until("the snapshot is replicated", () -> 1 == cluster.beta().market(BTC).snapshotTxid());
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            final byte[] original = Files.readAllBytes(snapshot(node));
+            inject(ALPHA.equals(node) ? Fault.FLIPPED_BIT : Fault.MISSING, snapshot(node), original.length - 1);
+
+            awaitRepairs(node, 1);
+
+            assertArrayEquals(original, Files.readAllBytes(snapshot(node)));
+        }
+    }
+
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void shouldEndWithEqualJournalsAfterSeededDamage() throws IOException
+    {
+        cluster.with(SCRUB_INTERVAL, "1ms");
+        start();
+        final long firstSeed = Long.getLong("belay.test.seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + ROUND_COUNT; seed++)
+        {
+            final SplittableRandom random = new SplittableRandom(seed);
+            final String node = random.nextBoolean() ? ALPHA : BETA;
+            final long repairCount = value(node, NodeField.FILES_REPAIRED);
+            damage(node, seed, random);
+            cluster.market(random.nextBoolean() ? BTC : ETH).append(ALPHA, 50, 8 + random.nextInt(200));
+            awaitRepairs(node, repairCount + 1);
+            assertJournalsEqual();
+        }
+    }
+
+    private void damage(final String node, final long seed, final SplittableRandom random) throws IOException
+    {
+        final List<Cycle> cycles = sealed(node);
+        final Cycle cycle = cycles.get(random.nextInt(cycles.size()));
+        final Path file = switch (random.nextInt(10))
+        {
+            case 0 -> snapshot(node);
+            case 1 -> CycleName.summary(cycle.path());
+            default -> cycle.path();
+        };
+
+        // Most bytes are zeros in long frames. The others are the headers of the file and of its records.
+        final byte[] bytes = Files.readAllBytes(file);
+        final int[] offsets = IntStream.range(0, bytes.length).filter((i) -> 0 != bytes[i]).toArray();
+        final int offset = offsets[random.nextInt(offsets.length)];
+        final Fault fault = Fault.values()[Math.floorMod(seed, Fault.values().length)];
+        System.out.println("seed " + seed + ": " + fault + " at offset " + offset + " of " + file);
+        inject(fault, file, offset);
+    }
+
+    private static void inject(final Fault fault, final Path path, final int offset) throws IOException
+    {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rwd"))
+        {
+            file.seek(offset);
+            final int original = file.read();
+            file.seek(Fault.ZEROED_SECTOR == fault ? offset & -SECTOR_BYTES : offset);
+            switch (fault)
+            {
+                case FLIPPED_BIT -> file.write(original ^ (1 << (offset % Byte.SIZE)));
+                case ZEROED_SECTOR -> file.write(new byte[(int)Math.min(SECTOR_BYTES, file.length() - file.getFilePointer())]);
+                case TRUNCATED -> file.setLength(offset);
+                case MISSING -> Files.delete(path);
+            }
+        }
+    }
+
+    private void awaitRepairs(final String node, final long count)
+    {
+        Await.until(node + " has repaired " + count + " files",
+            () -> value(node, NodeField.FILES_REPAIRED) >= count && 0 == value(node, NodeField.DAMAGED_FILES),
+            cluster.node(node)::err);
+    }
+
+    private void assertJournalsEqual()
+    {
+        final JournalContent alpha = JournalContent.of(cluster.directoryOf(ALPHA));
+        final JournalContent beta = JournalContent.of(cluster.directoryOf(BETA));
+        for (final String market : cluster.markets())
+        {
+            assertEquals(alpha.entriesToLastFrame(market), beta.entriesToLastFrame(market));
+            assertEquals(1, alpha.frames(market).get(0).txid());
+        }
+
+        expect(0, "", belay("verify", cluster.directoryOf(ALPHA)));
+        expect(0, "", belay("verify", cluster.directoryOf(BETA)));
+    }
+
+    private void read(final String market, final int count)
+    {
+        final List<Long> txids = new ArrayList<>();
+        try (BelayReader reader = BelayReader.connect(
+            new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(ALPHA).markets(market)))
+        {
+            Await.until("all frames are read", () ->
+            {
+                reader.poll((frame) -> txids.add(frame.txid()), count);
+
+                return txids.size() >= count;
+            });
+        }
+
+        assertEquals(LongStream.rangeClosed(1, count).boxed().toList(), txids);
+    }
+
+    private long value(final String node, final NodeField field)
+    {
+        return cluster.node(node).status().value(field);
+    }
+
+    private List<Cycle> sealed(final String node) throws IOException
+    {
+        return JournalFiles.open(cluster.directoryOf(node).resolve("journal")).cycles().stream()
+            .filter((cycle) -> null != cycle.summary()).toList();
+    }
+
+    private Path snapshot(final String node) throws IOException
+    {
+        try (Stream<Path> files = Files.walk(cluster.directoryOf(node).resolve("snapshots")))
+        {
+            return files.filter((file) -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.belay.node.runtime;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+import io.belay.fanout.LiveLogWriter;
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.internal.Damage;
+import io.belay.journal.internal.ScrubListener;
+import io.belay.journal.internal.Scrubber;
+import io.belay.node.NodeConfig;
+import io.belay.node.history.Event;
+import io.belay.node.status.NodeErrors;
+import io.belay.replication.Replication;
+import io.belay.replication.SnapshotAgent;
+import io.belay.replication.internal.repair.RepairAgent;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SystemEpochClock;
+
+/** Runs the node's {@link Scrubber}, and reports its findings in the log, the event log and the counters. */
+final class ScrubAgent implements Agent, ScrubListener
+{
+    /** A short interval makes the passes continuous, and is no deadline. */
+    private static final long PASS_MS_MIN = TimeUnit.DAYS.toMillis(7);
+
+    private final long intervalMs;
+    private final Scrubber scrubber;
+    private final RepairAgent repairAgent;
+    private final SnapshotAgent snapshotAgent;
+    private final LiveLogWriter live;
+    private final Reporting reporting;
+    private final Map<Path, Long> foundNsByFile = new HashMap<>();
+
+    /** Where the findings go. */
+    record Reporting(NodeErrors errors, NodeEventLog events, NodeGauges gauges, LongFunction<String> marketNames)
+    {
+    }
+
+    ScrubAgent(
+        final NodeConfig config,
+        final ChronicleJournal journal,
+        final FileSnapshotStore snapshots,
+        final Replication replication,
+        final LiveLogWriter live,
+        final Reporting reporting)
+    {
+        this.live = live;
+        this.reporting = reporting;
+        intervalMs = config.scrubIntervalMs();
+        scrubber = new Scrubber(journal, snapshots, config.directory(), intervalMs, SystemEpochClock.INSTANCE, this);
+        repairAgent = replication.enableRepair(scrubber::repairs);
+        snapshotAgent = replication.snapshots();
+        snapshotAgent.onSuspectSnapshot(scrubber::checkNow);
+        live.announceRepairs();
+    }
+
+    /** Returns the agent that fetches the entries for the repairs, on another thread. */
+    RepairAgent repairAgent()
+    {
+        return repairAgent;
+    }
+
+    @Override
+    public int doWork()
+    {
+        final long unreadable = live.takeUnreadableSequence();
+        if (0 != unreadable)
+        {
+            scrubber.checkNow(unreadable);
+        }
+
+        final int work = scrubber.doWork();
+        reporting.gauges.scrubber(scrubber);
+
+        return work;
+    }
+
+    @Override
+    public void onDamage(final Damage damage)
+    {
+        foundNsByFile.putIfAbsent(damage.file(), System.nanoTime());
+        reporting.gauges.scrubber(scrubber);
+        reporting.errors.onError(new CorruptJournalException(damage.message()));
+        log(Event.Kind.DAMAGED, damage, damage.file() + " is damaged", damage.message(), 0);
+        if (Damage.Kind.SNAPSHOT == damage.kind())
+        {
+            damage.marketIds().forEach(snapshotAgent::onSnapshotLost);
+        }
+    }
+
+    @Override
+    public void onRepaired(final Damage damage)
+    {
+        final Long foundNs = foundNsByFile.remove(damage.file());
+        final String text = damage.file() + (Damage.Kind.SNAPSHOT == damage.kind() ? " has been replaced" : " has been repaired");
+        reporting.errors.onCleared(new CorruptJournalException(damage.message()), text);
+        log(Event.Kind.REPAIRED, damage, text, "", null == foundNs ? 0 : System.nanoTime() - foundNs);
+        repairAgent.onFileRepaired();
+    }
+
+    private void log(final Event.Kind kind, final Damage damage, final String what, final String cause, final long durationNs)
+    {
+        reporting.events.addForMarkets(kind, marketNames(damage), what, cause, durationNs);
+    }
+
+    private List<String> marketNames(final Damage damage)
+    {
+        return damage.marketIds().stream().map(reporting.marketNames::apply).filter(Objects::nonNull).sorted().toList();
+    }
+
+    /** Describes the damage that has not been repaired, or returns null if there is none. Thread-safe. */
+    String repairProblem()
+    {
+        final List<Damage> all = scrubber.damage();
+
+        return all.isEmpty() ? null : (all.size() > 1 ? all.size() + " files are damaged. " : "") + all.get(0).message();
+    }
+
+    /** Returns why scrubbing has failed or is overdue, or null if neither is the case. Thread-safe. */
+    String scrubProblem()
+    {
+        final String failure = scrubber.problem();
+
+        return null != failure ? failure :
+            overdue(scrubber.passStartMs(), scrubber.lastPassMs(), intervalMs, System.currentTimeMillis());
+    }
+
+    static String overdue(final long passStartMs, final long lastPassMs, final long intervalMs, final long nowMs)
+    {
+        return passStartMs <= lastPassMs || nowMs - passStartMs <= Math.max(intervalMs, PASS_MS_MIN) ? null :
+            "the pass that started at " + Instant.ofEpochMilli(passStartMs) + " is overdue. Check the speed of the disk, " +
+            "reduce retention, or raise belay.journal.scrub.interval";
+    }
+
+    @Override
+    public void onClose()
+    {
+        scrubber.onClose();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "belay-scrubber";
+    }
+}
