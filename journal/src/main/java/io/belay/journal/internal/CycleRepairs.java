@@ -19,7 +19,7 @@ import java.util.TreeMap;
 final class CycleRepairs implements AutoCloseable
 {
     private static final int OPEN_MAX = 8;
-    /** A repair that gets no entry for this long makes room for a waiting one. */
+    /** A repair that gets no entry for this long is suspended if others are waiting. */
     private static final long STALL_MS = 30_000;
     private static final long RETRY_MS_MIN = 1_000;
     private static final long RETRY_MS_MAX = 600_000;

@@ -11,8 +11,10 @@ import io.belay.journal.internal.DirectoryEntrySource;
 import io.belay.journal.internal.EntrySource;
 import io.belay.journal.internal.OfflineRepair;
 import io.belay.journal.tools.CommandException;
+import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.internal.repair.PeerEntrySource;
 import io.belay.node.config.FilesKeys;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Mixin;
@@ -97,6 +99,13 @@ final class RepairOptions
         if (locations.isEmpty())
         {
             final Settings settings = configOptions.settings();
+            if (settings.has("belay.node"))
+            {
+                final PeerEntrySource peers = new PeerEntrySource(NodeConfig.from(settings));
+                resources.add(peers);
+                sources.add(peers);
+            }
+
             final String cold = settings.text(FilesKeys.COLD, "");
             if (!cold.isEmpty())
             {
