@@ -15,10 +15,12 @@ import java.util.stream.Stream;
 import io.belay.fanout.BelayReader;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
+import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.CycleName;
 import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeRefusedException;
 import io.belay.transport.Await;
 import io.belay.wire.TestLevel;
 import org.agrona.IoUtil;
@@ -36,6 +38,7 @@ import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Running nodes contain damage to their files, and repair it from each other. */
 @Tag("slow")
@@ -44,6 +47,7 @@ class NodeRepairTest
     private static final String ETH = "ETH-USD";
     private static final String SCRUB_INTERVAL = "belay.journal.scrub.interval";
     private static final int ROUND_COUNT = Integer.getInteger("belay.test.rounds", TestLevel.count(5, 5, 200));
+    private static final int ROUNDS_PER_CRASH = 5;
     private static final int SECTOR_BYTES = 4096;
     private static final int ETH_FRAME_COUNT = 300;
     private static final int BTC_FRAME_COUNT = 50;
@@ -151,12 +155,44 @@ class NodeRepairTest
         {
             final SplittableRandom random = new SplittableRandom(seed);
             final String node = random.nextBoolean() ? ALPHA : BETA;
-            final long repairCount = value(node, NodeField.FILES_REPAIRED);
+            final boolean isStopped = 0 == seed % ROUNDS_PER_CRASH;
+            final long repairCount = isStopped ? 0 : value(node, NodeField.FILES_REPAIRED) + 1;
+            if (isStopped)
+            {
+                cluster.node(node).crash();
+            }
+
             damage(node, seed, random);
+            if (isStopped)
+            {
+                restart(node);
+            }
+
             cluster.market(random.nextBoolean() ? BTC : ETH).append(ALPHA, 50, 8 + random.nextInt(200));
-            awaitRepairs(node, repairCount + 1);
+            awaitRepairs(node, repairCount);
             assertJournalsEqual();
         }
+    }
+
+    /** An operator acts only if the node does not start. */
+    private void restart(final String node)
+    {
+        try
+        {
+            cluster.start(node);
+        }
+        catch (final NodeRefusedException | CorruptJournalException ex)
+        {
+            assertTrue(ex.getMessage().contains("--repair"), ex::getMessage);
+            System.out.println(node + " does not start without an operator");
+            expect(0, "", belay("verify", cluster.directoryOf(node), "--repair", "--config", cluster.file(node)));
+            cluster.start(node);
+        }
+
+        cluster.markets().forEach(cluster.beta()::awaitWell);
+        cluster.markets().forEach((market) -> cluster.alpha().awaitOwner(market, 2));
+        final long sealedBytes = BTC_FRAME_COUNT * 100_000L;
+        Await.until("a whole pass has ended", () -> value(node, NodeField.SCRUBBED_BYTES) > 2 * sealedBytes);
     }
 
     private void damage(final String node, final long seed, final SplittableRandom random) throws IOException
