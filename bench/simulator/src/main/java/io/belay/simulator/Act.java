@@ -119,7 +119,7 @@ enum Act
 
     UNREADABLE_ENTRIES(20, true, (acts) -> acts.damage().damage(), Mix.REPAIRS::equals),
     SCRUB(40, true, (acts) -> acts.damage().scrub(), Mix.REPAIRS::equals),
-    WRONG_REPAIR_ENTRY(40, true, (acts) -> acts.damage().offerWrongEntry(), Mix.REPAIRS::equals),
+    WRONG_REPAIR_ENTRY(40, true, (acts) -> acts.damage().offerWrongEntries(), Mix.REPAIRS::equals),
     DISTURBED_REPAIR(40, false, (acts) -> acts.network().disturbRepairs(), Mix.REPAIRS::equals),
     /** Without this, the nodes would rarely have many frames in common. */
     HEALED_NODES(8, true, SimActs::repair, Mix.REPAIRS::equals);

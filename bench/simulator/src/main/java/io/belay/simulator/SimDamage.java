@@ -67,14 +67,22 @@ final class SimDamage
         }
     }
 
-    /** Offers a repair an entry for the right position that is corrupt, of another cluster, or of an abandoned history. */
-    void offerWrongEntry()
+    /** Offers repairs entries for the right positions that are corrupt, of another cluster, or of an abandoned history. */
+    void offerWrongEntries()
     {
         final SimNode node = random.any(world.nodes());
-        final Long sequence = random.any(List.copyOf(node.disk.unreadable));
-        final PendingRepair repair = null == sequence || !node.isRunning() ? null : node.repairs().repairOf(sequence);
-        final UnsafeBuffer entry = null == repair ? null : node.disk.entries().get(sequence);
-        if (null == entry || Entry.WAL_FRAME != Entry.templateId(entry, 0))
+        if (node.isRunning() && !node.disk.unreadable.isEmpty())
+        {
+            node.repairs().scrub();
+            final Map<Long, UnsafeBuffer> entries = node.disk.entries();
+            node.disk.unreadable.forEach((sequence) -> offerWrongEntry(node, sequence, entries.get(sequence)));
+        }
+    }
+
+    private void offerWrongEntry(final SimNode node, final long sequence, final UnsafeBuffer entry)
+    {
+        final PendingRepair repair = node.repairs().repairOf(sequence);
+        if (null == repair || Entry.WAL_FRAME != Entry.templateId(entry, 0))
         {
             return;
         }

@@ -82,6 +82,9 @@ final class SimRepairs
         try
         {
             plans.put(file, planner.plan(Spool.inMemory()));
+            Property.RESTORED.checkEqual((long)lostIn(file).size(),
+                plans.get(file).missing().stream().mapToLong((range) -> range.lastPosition() - range.firstPosition() + 1).sum(),
+                () -> "the number of entries with which " + node + " plans to repair sequences " + lostIn(file));
         }
         catch (final RepairRefusedException ex)
         {
