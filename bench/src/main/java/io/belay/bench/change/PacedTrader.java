@@ -55,6 +55,7 @@ public final class PacedTrader
     private volatile long durable;
     private volatile long errors;
     private volatile long repeated;
+    private volatile long unanswered;
 
     PacedTrader(final BelayClient.Context context, final int rate, final int bytes)
     {
@@ -172,6 +173,12 @@ public final class PacedTrader
         return repeated;
     }
 
+    /** Returns the number of appends that still had no outcome when {@link #stop} gave up waiting. */
+    long unanswered()
+    {
+        return unanswered;
+    }
+
     Throwable failure()
     {
         return failure;
@@ -190,6 +197,7 @@ public final class PacedTrader
         {
             trade();
             drain();
+            unanswered = client.inFlight();
         }
         catch (final RuntimeException ex)
         {

@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.run.Findings;
@@ -44,6 +47,17 @@ public final class RecoveryRun
     /** The latencies of live appends in a measurement window, their longest gap, and the length of the window. */
     public record Traffic(int rate, int bytes, Histogram times, long longestNs, long windowNs)
     {
+        /** Combines windows of the same load. */
+        public static Traffic sum(final List<Traffic> windows)
+        {
+            final Histogram all = HistogramText.empty();
+            windows.forEach((window) -> all.add(window.times));
+
+            return new Traffic(windows.get(0).rate, windows.get(0).bytes, all,
+                windows.stream().mapToLong(Traffic::longestNs).max().orElseThrow(),
+                windows.stream().mapToLong(Traffic::windowNs).sum());
+        }
+
         /** Adds the latencies, and the longest gap as the metric {@code SYSTEM.pause}. */
         public void addTo(final Findings found, final String system, final int round, final String condition)
         {
@@ -59,6 +73,13 @@ public final class RecoveryRun
     public interface Work
     {
         void run() throws RunException, IOException, InterruptedException;
+    }
+
+    /** A task that divides the appends into slices of time. */
+    public interface SlicedWork
+    {
+        /** Runs the task. Each call of {@code slices} returns the appends since the previous call. */
+        void run(Supplier<Traffic> slices) throws RunException, IOException, InterruptedException;
     }
 
     public RecoveryRun(final LocalCluster cluster, final int bytes)
@@ -99,16 +120,28 @@ public final class RecoveryRun
     /** Appends at a fixed rate while a task runs. */
     public Traffic trade(final int rate, final Work work) throws RunException, IOException, InterruptedException
     {
+        return tradeInSlices(rate, (slices) -> work.run());
+    }
+
+    /** Like {@link #trade}, and returns the last slice. */
+    public Traffic tradeInSlices(final int rate, final SlicedWork work) throws RunException, IOException, InterruptedException
+    {
         final PacedTrader trader = startTrader(rate);
+        final AtomicLong startNs = new AtomicLong();
+        final Supplier<Traffic> slices = () ->
+        {
+            final long nowNs = System.nanoTime();
+
+            return new Traffic(rate, bytes, trader.takeTimes(), trader.takeLongestNs(), nowNs - startNs.getAndSet(nowNs));
+        };
         try
         {
             Thread.sleep(WARM_UP_MS);
             trader.takeLongestNs();
             trader.takeTimes();
-            final long startNs = System.nanoTime();
-            work.run();
-            final Traffic traffic =
-                new Traffic(rate, bytes, trader.takeTimes(), trader.takeLongestNs(), System.nanoTime() - startNs);
+            startNs.set(System.nanoTime());
+            work.run(slices);
+            final Traffic traffic = slices.get();
             stopTrader(trader);
 
             return traffic;
@@ -196,6 +229,11 @@ public final class RecoveryRun
         {
             throw new RunException(ExitCodes.NOT_DURABLE, "some appends had an outcome other than DURABLE: " +
                 trader.failedOutcomes() + (null == trader.failure() ? "" : ", " + trader.failure()));
+        }
+
+        if (trader.unanswered() > 0)
+        {
+            throw new RunException(ExitCodes.NOT_DURABLE, trader.unanswered() + " appends had no outcome at the end of the load");
         }
     }
 

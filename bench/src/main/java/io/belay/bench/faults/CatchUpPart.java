@@ -73,7 +73,8 @@ record CatchUpPart(Duration duration) implements Part<LinkedPair>
             final double copied = (double)(pair.market(OWNER).txid() - txid) * ENTRY_BYTES;
             notes.figure(FaultGoals.CATCH_UP_BYTES, round, (pair.hosts().link(OWNER).sentBytes() - sentBefore) / copied, "x",
                 "bytes sent per byte of the entries");
-            notes.figure("catch-up.megabits", round, copied * Byte.SIZE * 1e3 / catchUpNs.get(), "Mbit/s", "entries copied");
+            notes.figure(FaultGoals.CATCH_UP_RATE, round, copied * Byte.SIZE * 1e3 / catchUpNs.get(), "Mbit/s",
+                "entries copied");
             notes.figure("catch-up.dropped", round, (double)pair.hosts().link(STANDBY).overflowedPackets(), "",
                 "packets that overflowed the queue");
             pair.hosts().onBothLinks(HostLink::heal);

@@ -8,11 +8,11 @@ import io.belay.bench.network.HostLink;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FaultGoals;
 import io.belay.bench.result.Goal;
+import io.belay.bench.result.Goals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.PartRecorder;
-import io.belay.node.cli.ExitCodes;
 
 /** Appends for minutes over a bad link, which must neither fail an append nor cause a failover. */
 record EndurancePart(String name, String condition, Duration duration, Consumer<HostLink> fault) implements Part<LinkedPair>
@@ -35,16 +35,7 @@ record EndurancePart(String name, String condition, Duration duration, Consumer<
     {
         pair.start(LinkedPair.RATE, List.of("belay.market.failover.after=500ms"));
         final long epoch = pair.epoch();
-        try
-        {
-            pair.hosts().onBothLinks(fault);
-        }
-        catch (final UnsupportedOperationException ex)
-        {
-            throw new RunException(ExitCodes.PRECONDITION, ex.getMessage(), ex);
-        }
-
-        pair.appendAtRate(LinkedPair.RATE, duration).addTo(notes.found(), "belay-" + name, 1, condition);
+        pair.appendDuring(fault, LinkedPair.RATE, duration).addTo(notes.found(), Goals.BELAY + "-" + name, 1, condition);
         notes.figure(name + FaultGoals.NEW_EPOCH, 1, epoch == pair.epoch() ? 0 : 1, "", "markets with a new epoch");
     }
 }

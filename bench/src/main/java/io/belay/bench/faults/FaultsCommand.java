@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
         "heavy-loss: 5 %% loss for the time of --endurance, with a failover timeout of 500 ms. The epoch must not change.",
         "delay: the same with 20 ms of delay and reordering in each direction. Needs netem, or vde-switch and vde-wirefilter.",
         "catch-up: the bytes sent while a standby catches up at 200 Mbit/s through a queue of 256 KiB.",
-        "slow-standby: latency at W=1 while each write of the standby takes 1.5 s, compared with a dead standby. Needs strace."})
+        "slow-standby: latency at W=1 while each write of the standby takes 1.5 s, compared with a dead standby. Needs strace.",
+        "scrub: latency while the nodes verify their files, compared with the time between two passes.",
+        "repair: the time from detection to repair, after different entries were damaged on both nodes."})
 public final class FaultsCommand extends PartsBenchmark
 {
     @QuickDefault("3s")
@@ -62,7 +64,9 @@ public final class FaultsCommand extends PartsBenchmark
             new EndurancePart("heavy-loss", "5 % loss", endurance, (link) -> link.dropAtRandom(5)),
             new EndurancePart("delay", "20 ms of delay with reordering", endurance, (link) -> link.delay(20, 2)),
             new CatchUpPart(duration),
-            new SlowStandbyPart(duration));
+            new SlowStandbyPart(duration),
+            new ScrubPart(duration),
+            new RepairPart());
 
         try (TwoHosts hosts = TwoHosts.create())
         {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.belay.bench.change.PacedTrader;
 import io.belay.bench.change.RecoveryRun;
@@ -23,6 +24,7 @@ import io.belay.bench.system.BelaySettings;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.client.Outcome;
+import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import org.HdrHistogram.Histogram;
@@ -68,6 +70,11 @@ record LinkedPair(TwoHosts hosts, LocalCluster cluster, BelaySettings settings, 
         return cluster.markets(node).get(0);
     }
 
+    long counter(final String node, final NodeField field)
+    {
+        return NodeStatus.read(cluster.directories().node(node)).value(field);
+    }
+
     /** Returns the newest epoch that either node knows. A failover or a change of W starts a new one. */
     long epoch()
     {
@@ -77,6 +84,24 @@ record LinkedPair(TwoHosts hosts, LocalCluster cluster, BelaySettings settings, 
     Traffic appendAtRate(final int rate, final Duration duration) throws RunException, IOException, InterruptedException
     {
         return run().trade(rate, () -> TimeUnit.NANOSECONDS.sleep(duration.ns()));
+    }
+
+    /** Starts a fault on both links within the measured time, and leaves it in place. */
+    Traffic appendDuring(final Consumer<HostLink> fault, final int rate, final Duration duration)
+        throws RunException, IOException, InterruptedException
+    {
+        try
+        {
+            return run().trade(rate, () ->
+            {
+                hosts.onBothLinks(fault);
+                TimeUnit.NANOSECONDS.sleep(duration.ns());
+            });
+        }
+        catch (final UnsupportedOperationException ex)
+        {
+            throw new RunException(ExitCodes.PRECONDITION, ex.getMessage(), ex);
+        }
     }
 
     /** Sends each append after the outcome of the previous one, so that no later packet reveals a loss. */

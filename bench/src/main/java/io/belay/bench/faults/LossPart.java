@@ -45,22 +45,15 @@ record LossPart(Duration duration) implements Part<LinkedPair>
         pair.appendSingly(Goals.BELAY, 0, duration);
         for (int round = 1; round <= rounds; round++)
         {
-            measure(pair, notes, round, 0 == round % 2);
-            measure(pair, notes, round, 0 != round % 2);
-        }
-    }
+            pair.appendAtRate(RATE, duration).addTo(notes.found(), Goals.BELAY, round, "no loss");
+            notes.found().add(pair.appendSingly(Goals.BELAY, round, duration));
 
-    private void measure(final LinkedPair pair, final PartRecorder notes, final int round, final boolean hasLoss)
-        throws RunException, IOException, InterruptedException
-    {
-        if (hasLoss)
-        {
-            pair.hosts().onBothLinks((link) -> link.dropAtRandom(LOSS_PERCENT));
+            final long droppedBefore = pair.hosts().droppedPackets();
+            pair.appendDuring((link) -> link.dropAtRandom(LOSS_PERCENT), RATE, duration)
+                .addTo(notes.found(), FaultGoals.WITH_LOSS, round, "1 % loss");
+            notes.found().add(pair.appendSingly(FaultGoals.WITH_LOSS, round, duration));
+            notes.figure("loss.dropped", round, (double)(pair.hosts().droppedPackets() - droppedBefore), "", "packets dropped");
+            pair.hosts().onBothLinks(HostLink::heal);
         }
-
-        final String system = hasLoss ? FaultGoals.WITH_LOSS : Goals.BELAY;
-        pair.appendAtRate(RATE, duration).addTo(notes.found(), system, round, hasLoss ? "1 % loss" : "no loss");
-        notes.found().add(pair.appendSingly(system, round, duration));
-        pair.hosts().onBothLinks(HostLink::heal);
     }
 }

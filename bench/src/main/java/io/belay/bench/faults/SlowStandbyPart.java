@@ -61,7 +61,7 @@ record SlowStandbyPart(Duration duration) implements Part<LinkedPair>
                 pair.run().appendUntil(RATE, () -> !strace.isAlive() || pair.cluster().isLive(OWNER, 1));
                 pair.cluster().processes().requireAlive(strace);
                 pair.appendAtRate(RATE, duration).addTo(notes.found(), FaultGoals.SLOW_STANDBY, round, "slow standby");
-                pair.cluster().requireAlive();
+                pair.cluster().processes().requireAlive(strace, pair.cluster().process(STANDBY));
                 pair.run().killStandby();
             }
 

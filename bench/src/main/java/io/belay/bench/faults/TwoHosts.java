@@ -64,6 +64,11 @@ final class TwoHosts implements AutoCloseable
         return links.get(node);
     }
 
+    long droppedPackets()
+    {
+        return links.values().stream().mapToLong(HostLink::droppedPackets).sum();
+    }
+
     void onBothLinks(final Consumer<HostLink> change)
     {
         links.values().forEach(change);

@@ -73,6 +73,12 @@ public final class HostLink
         drop("numgen random mod " + PARTS_PER_MILLION + " <= " + (Math.round(percent / 100 * PARTS_PER_MILLION) - 1));
     }
 
+    /** Returns the number of packets that the host's nftables rules have dropped. */
+    public long droppedPackets()
+    {
+        return Long.parseLong(host.run("nft list counters | awk '$1 == \"packets\" { sum += $2 } END { print sum }'"));
+    }
+
     /** Limits the rate at which the switch sends to the host. The switch drops what does not fit into its queue. */
     public void limitRate(final int megabitsPerSecond, final int queueBytes)
     {
