@@ -65,7 +65,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         replicas = new MarketReplicas(this, quorum, node, links);
         rules = new OwnerRules(this, quorum, node, nodes, links);
         ownerChangeRunner = new OwnerChangeRunner(this);
-        join = new StandbyJoin(this, quorum, clients.admission, nodes, rules, node);
+        join = new StandbyJoin(this, quorum, clients.admission, nodes, node);
         standbyLag = new StandbyLagMonitor(node.config().replicaTimeoutNs());
         termStateMachine = new TermStateMachine(this, node);
         reports = new ReplicaStatusHandler(this, node, nodes);

@@ -114,7 +114,7 @@ final class OwnerRules
         final EpochChain chain = market.log().chain();
         final int newest = chain.newestEstablished();
         final boolean wasDegraded = newest >= 0 && 1 == chain.w(newest);
-        final long afterNs = wasDegraded ? joinTimeoutNs() : market.definition.degradeAfterNs();
+        final long afterNs = wasDegraded ? joinTimeoutFactor * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
         final boolean isWanted = wasDegraded || market.definition.degrades();
         if (!isWanted || nowNs - unavailableSinceNs < afterNs || quorum.local().ackedPosition < market.log().lastPosition() ||
             !permit.isHeld())
@@ -128,18 +128,6 @@ final class OwnerRules
         isStandbyUnavailable = false;
 
         return OwnershipDecision.begin(Term.degraded(Claim.OWNS, market.term.partnerNodeId()), "degrading to W=1");
-    }
-
-    /** Returns how long a degraded market waits for its standby at the start of a term at W=2. */
-    long joinTimeoutNs()
-    {
-        return joinTimeoutFactor * JOIN_TIMEOUT_NS;
-    }
-
-    /** Allows four replica timeouts for the start of the next term, which takes several writes of a slow standby. */
-    void onSlowJoin()
-    {
-        joinTimeoutFactor = JOIN_TIMEOUT_FACTOR_MAX * (int)Math.max(1, node.config().replicaTimeoutNs() / JOIN_TIMEOUT_NS);
     }
 
     /**

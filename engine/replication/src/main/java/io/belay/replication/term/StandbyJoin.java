@@ -12,13 +12,13 @@ import io.belay.sbe.wal.Claim;
  * <p>
  * Appends continue during the catch-up. They are paused for the last entries, once the lag is small enough to be sent quickly.
  * They are also paused briefly if the lag has not decreased for half a second, so that the standby catches up under any load.
- * A market that degrades automatically does not pause while its standby {@linkplain SlowStandbyDetector is slow}, until
- * the {@link SlowJoinTimer} is due.
+ * A market that degrades automatically does not pause while its standby {@linkplain SlowStandbyDetector is slow}.
  */
 final class StandbyJoin
 {
+    static final long CHECK_INTERVAL_NS = 20_000_000L;
+
     private static final long RETRY_NS = 500_000_000L;
-    private static final long CHECK_INTERVAL_NS = 20_000_000L;
     /** A very slow standby is unresponsive part of the time. It is reported as slow for this long after the last check. */
     private static final long SLOW_REPORT_NS = 5_000_000_000L;
     private static final long LAG_ENTRIES = 256;
@@ -32,9 +32,7 @@ final class StandbyJoin
     private final Quorum quorum;
     private final Admission admission;
     private final PeerNodes nodes;
-    private final SlowStandbyDetector slowStandby = new SlowStandbyDetector();
-    private final SlowJoinTimer slowJoin;
-    private final OwnerRules rules;
+    private final SlowStandbyDetector slowStandby;
     private boolean isSlowStandbyReported;
     private long lastSlowNs;
     private boolean isFinishing;
@@ -52,15 +50,13 @@ final class StandbyJoin
         final Quorum quorum,
         final Admission admission,
         final PeerNodes nodes,
-        final OwnerRules rules,
         final OwnerNode node)
     {
         this.market = market;
         this.quorum = quorum;
         this.admission = admission;
         this.nodes = nodes;
-        this.rules = rules;
-        slowJoin = new SlowJoinTimer(node.config().replicaTimeoutNs());
+        slowStandby = new SlowStandbyDetector(node.config().replicaTimeoutNs());
         reset(node.nanoTime());
     }
 
@@ -120,12 +116,6 @@ final class StandbyJoin
         {
             reset(nowNs);
             isSlowStandbyReported = false;
-            if (slowJoin.isDue())
-            {
-                rules.onSlowJoin();
-            }
-
-            slowJoin.onAttemptEnded(true);
 
             return OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
         }
@@ -152,10 +142,7 @@ final class StandbyJoin
 
     private void check(final StandbyFeed feed, final long nowNs)
     {
-        final boolean isSlow = market.definition.degrades() && slowStandby.check(feed.slot().ackedPosition, feed.sentPosition());
-        lastSlowNs = isSlow ? nowNs : lastSlowNs;
-        slowJoin.onCheck(isSlow, slowStandby.isWaiting(), nowNs);
-        if (isSlow && !slowJoin.isDue())
+        if (market.definition.degrades() && slowStandby.check(feed.slot().ackedPosition, feed.sentPosition()))
         {
             onSlowStandby(feed, nowNs);
         }
@@ -170,6 +157,7 @@ final class StandbyJoin
     /** The catch-up may now last indefinitely, so it gives way to markets that accept no appends until theirs has run. */
     private void onSlowStandby(final StandbyFeed feed, final long nowNs)
     {
+        lastSlowNs = nowNs;
         if (!isSlowStandbyReported)
         {
             isSlowStandbyReported = true;
@@ -198,7 +186,7 @@ final class StandbyJoin
         isFinishing = isNear && (feed.hasAcked(previousLastPosition) || ++slowChecks > SLOW_CHECKS_MAX);
         if (isFinishing)
         {
-            admission.pause(nowNs + Math.max(OwnerChangeRunner.PAUSE_TIMEOUT_NS, slowJoin.pauseNs()));
+            admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
         }
         else if (!isNear && lag >= previousLag && checksWithoutProgress >= SLOW_CHECKS_MAX)
         {
@@ -218,7 +206,6 @@ final class StandbyJoin
 
     private void abandonAttempt(final long nowNs)
     {
-        slowJoin.onAttemptEnded(false);
         reset(nowNs + RETRY_NS);
         admission.resume();
         final StandbyFeed feed = quorum.standby();

@@ -206,7 +206,7 @@ final class TermStateMachine
     {
         if (null != ownershipDecision)
         {
-            market.clients.admission.pause(nowNs + Math.max(OwnerChangeRunner.PAUSE_TIMEOUT_NS, market.rules.joinTimeoutNs()));
+            market.clients.admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
         }
 
         return apply(ownershipDecision, nowNs);

@@ -102,16 +102,18 @@ class StandbyJoinTest
         assertEquals(alpha.frames(BTC), beta.frames(BTC));
     }
 
-    @ParameterizedTest
-    @CsvSource({ "400, 2", "650, 2", "900, 1" })
-    void shouldReportAStandbyThatStaysSlowAndAddItIfItRespondsWellWithinTheTimeout(final int writeMs, final int w)
+    @Test
+    void shouldReportASlowStandbyAtEitherWUntilItRecovers()
     {
         beginCatchUp(3_000);
-        assertTrue(isReportedSlowAfter(25_000, writeMs));
+        assertTrue(isReportedSlowAfter(40_000, 600));
         assertEquals(1, alpha.view(BTC).w());
 
-        assertTrue(isReportedSlowAfter(20_000, writeMs));
-        assertEquals(w, alpha.view(BTC).w(), nodes::toString);
+        beta.isDiskBusy = false;
+        nodes.runUntil(this::isPair);
+        assertFalse(isReportedSlowAfter(1_000, 600));
+        assertTrue(isReportedSlowAfter(4_000, 600));
+        assertTrue(isPair());
 
         assertFalse(isReportedSlowAfter(5_000, APPEND_INTERVAL_MS));
         assertTrue(isPair());
