@@ -9,6 +9,11 @@ package io.belay.driver;
  */
 final class BytesInFlight
 {
+    /** Timers treat a longer round trip as a pause of one of the drivers. */
+    static final long RTT_NS_MAX = 200_000_000;
+
+    /** A longer datagram counts as this long, so that windows and samples hold enough datagrams at any MTU. */
+    private static final int DATAGRAM_BYTES_MAX = 1500;
     private static final int REQUESTS_MAX = 128;
     private static final long SPACING_BYTES_MIN = 4 << 10;
     private static final long SPACING_BYTES_MAX = 64 << 10;
@@ -18,22 +23,28 @@ final class BytesInFlight
     /** Without replies, one window is sent per timeout, until Aeron's flow control stops the stream. */
     private static final long TIMEOUT_NS_MIN = 200_000_000;
 
-    private final CongestionWindow window = new CongestionWindow();
+    private final CongestionWindow window;
+    private final BaseRtt baseRtt;
     private final long[] requestTimesNs = new long[REQUESTS_MAX];
     private final long[] requestSentBytes = new long[REQUESTS_MAX];
     private long sentBytes;
     private long deliveredBytes;
     private long lastRequest;
     private long lastReply;
-    /** The latest request that was sent when all earlier ones had been answered. */
+    /** The latest request that was sent while this driver had little data on its way to the peer. */
     private long firstRequestOfFlight;
-    private long lastReplyNs;
     private long activityNs;
     private long pacedUntilNs;
     private long rttNs;
     private long retryNs = RETRY_NS_MIN;
     private long roundEndRequest;
     private long roundStartBytes;
+
+    BytesInFlight(final BaseRtt baseRtt)
+    {
+        this.baseRtt = baseRtt;
+        window = new CongestionWindow(baseRtt);
+    }
 
     /** Returns the latest round-trip time, or 0 if there is none. */
     long rttNs()
@@ -71,8 +82,9 @@ final class BytesInFlight
     }
 
     /** Counts a datagram. Returns whether a request must follow it. */
-    boolean onSent(final long position, final int length, final boolean isRetransmission, final long nowNs)
+    boolean onSent(final long position, final int datagramLength, final boolean isRetransmission, final long nowNs)
     {
+        final int length = Math.min(datagramLength, DATAGRAM_BYTES_MAX);
         pacedUntilNs = nowNs + pacingLeadNs(nowNs) + window.pacingNs(length);
         sentBytes += length;
         activityNs = nowNs;
@@ -95,7 +107,12 @@ final class BytesInFlight
     /** Records a request, and returns its number. */
     long nextRequest(final long nowNs)
     {
-        firstRequestOfFlight = lastReply == lastRequest ? lastRequest + 1 : firstRequestOfFlight;
+        if (lastReply < lastRequest && sentBytes - deliveredBytes > 2 * CongestionWindow.BYTES_MIN)
+        {
+            baseRtt.onBusy(nowNs);
+        }
+
+        firstRequestOfFlight = lastReply == lastRequest && baseRtt.mayRise(nowNs) ? lastRequest + 1 : firstRequestOfFlight;
         lastRequest++;
         requestTimesNs[index(lastRequest)] = nowNs;
         requestSentBytes[index(lastRequest)] = sentBytes;
@@ -117,21 +134,21 @@ final class BytesInFlight
             return;
         }
 
-        rttNs = nowNs - requestTimesNs[index(request)];
+        final long sampleNs = nowNs - requestTimesNs[index(request)];
+        rttNs = Math.min(sampleNs, RTT_NS_MAX);
+        window.onRtt(sampleNs, nowNs);
         if (request == firstRequestOfFlight)
         {
-            window.onBaseRtt(rttNs);
+            baseRtt.set(sampleNs);
         }
 
-        window.onRtt(rttNs, 0 == lastReply ? rttNs : Math.min(rttNs, nowNs - lastReplyNs));
         deliveredBytes = Math.max(deliveredBytes, requestSentBytes[index(request)]);
         retryNs = RETRY_NS_MIN + 2 * rttNs;
         lastReply = request;
-        lastReplyNs = nowNs;
         activityNs = nowNs;
         if (request >= roundEndRequest)
         {
-            window.onRoundEnd(rttNs, deliveredBytes - roundStartBytes);
+            window.onRoundEnd(sampleNs, deliveredBytes - roundStartBytes, nowNs);
             roundEndRequest = lastRequest + 1;
             roundStartBytes = deliveredBytes;
         }

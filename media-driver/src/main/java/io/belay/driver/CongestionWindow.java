@@ -7,7 +7,8 @@ package io.belay.driver;
  */
 final class CongestionWindow
 {
-    private static final long BYTES_MIN = 16 << 10;
+    static final long BYTES_MIN = 16 << 10;
+
     private static final long BYTES_INITIAL = 64 << 10;
     private static final long QUEUE_NS = 2_000_000;
     /** A loss rate is computed from at least this much data. */
@@ -21,8 +22,8 @@ final class CongestionWindow
     private static final double GROWTH_NEAR_CONGESTION_MAX = 0.125;
     private static final int ROUNDS_AFTER_REORDERING = 8;
 
+    private final BaseRtt baseRtt;
     private long bytes = BYTES_INITIAL;
-    private long baseRttNs = Long.MAX_VALUE;
     private double growth = 1;
     private int reorderedRoundsLeft;
     private long sentBytes;
@@ -37,6 +38,11 @@ final class CongestionWindow
     private boolean wasBlockedInRound;
     private boolean wasPacedInRound;
 
+    CongestionWindow(final BaseRtt baseRtt)
+    {
+        this.baseRtt = baseRtt;
+    }
+
     long bytes()
     {
         return bytes;
@@ -48,7 +54,7 @@ final class CongestionWindow
      */
     long pacingNs(final int length)
     {
-        return 0 == bytesAtLoss ? 0 : 3 * baseRttNs * length / (4 * bytes);
+        return 0 == bytesAtLoss ? 0 : 3 * Math.min(baseRtt.ns(), BytesInFlight.RTT_NS_MAX) * length / (4 * bytes);
     }
 
     /** Records that a datagram has had to wait, for the window or only because of pacing. */
@@ -71,22 +77,10 @@ final class CongestionWindow
         }
     }
 
-    /**
-     * Records a round-trip time.
-     *
-     * @param silenceNs the part of it since the previous reply.
-     */
-    void onRtt(final long rttNs, final long silenceNs)
+    void onRtt(final long rttNs, final long nowNs)
     {
-        baseRttNs = Math.min(baseRttNs, rttNs);
         roundRttNs = Math.min(roundRttNs, rttNs);
-        roundSilenceNs = Math.max(roundSilenceNs, silenceNs);
-    }
-
-    /** Records a round-trip time that this stream's own data has not lengthened. The route may have changed since the last. */
-    void onBaseRtt(final long rttNs)
-    {
-        baseRttNs = rttNs;
+        roundSilenceNs = Math.max(roundSilenceNs, baseRtt.onRtt(rttNs, nowNs));
     }
 
     /** Suspends the use of round-trip times. They do not measure a queue if datagrams overtake each other. */
@@ -96,8 +90,9 @@ final class CongestionWindow
     }
 
     /** Adjusts the window at the end of a round trip, in which the given number of bytes have left the network. */
-    void onRoundEnd(final long rttNs, final long deliveredBytes)
+    void onRoundEnd(final long rttNs, final long deliveredBytes, final long nowNs)
     {
+        final long baseRttNs = baseRtt.ns();
         // A queue delays replies but delivers them steadily. Silence means that one of the drivers did not run, for example
         // during an fsync, and a smaller window would then only reduce the throughput.
         final long rttLimitNs =
@@ -111,7 +106,7 @@ final class CongestionWindow
         }
         else if (roundRttNs > rttLimitNs)
         {
-            onQueue(rttLimitNs);
+            onQueue(rttLimitNs, nowNs);
         }
         else if (rttNs <= rttLimitNs && wasBlockedInRound && (wasPacedInRound || deliveredBytes >= bytes / 2))
         {
@@ -131,11 +126,11 @@ final class CongestionWindow
         wasPacedInRound = false;
     }
 
-    private void onQueue(final long rttLimitNs)
+    private void onQueue(final long rttLimitNs, final long nowNs)
     {
-        if (BYTES_MIN == bytes)
+        if (BYTES_MIN == bytes && baseRtt.mayRise(nowNs))
         {
-            baseRttNs = roundRttNs; // The delay is not this stream's: the route has changed, or other traffic fills the queue.
+            baseRtt.set(roundRttNs);
             growth = 1;
         }
         else
@@ -150,6 +145,7 @@ final class CongestionWindow
         growth *= GROWTH_ACCELERATION + (isLimitKnown ? 0 : roundRttNs / GROWTH_DOUBLING_NS);
         growth = Math.min(growth, isNearCongestion ? GROWTH_NEAR_CONGESTION_MAX : 1);
         bytes += (long)(bytes * growth);
+        bytesAtLoss = bytes > 16 * bytesAtLoss ? 0 : bytesAtLoss;
     }
 
     private void decrease(final double factor)

@@ -41,7 +41,7 @@ final class ImageControl implements CongestionControl, NakScheduler.Feedback
     private final Source source;
     private final DriverSocketListener listener;
     private final AtomicCounter naksSent;
-    private ReceiveChannelEndpoint endpoint;
+    private LossRecovery.ReceivingSocket endpoint;
     private ImageConnection[] connections;
     private NakScheduler naks;
     private int firstTermId;
@@ -72,7 +72,7 @@ final class ImageControl implements CongestionControl, NakScheduler.Feedback
     }
 
     /** Starts at the position of the image's first status message. */
-    void attach(final ReceiveChannelEndpoint socket, final int termId, final int termOffset)
+    void attach(final LossRecovery.ReceivingSocket socket, final int termId, final int termOffset)
     {
         endpoint = socket;
         firstTermId = termId;
@@ -182,12 +182,24 @@ final class ImageControl implements CongestionControl, NakScheduler.Feedback
         naks.onConsumed(naks.highestPosition());
     }
 
+    /** Returns whether a NAK of Aeron's own loss detector is to be dropped, because it would only cause a duplicate. */
+    boolean suppressNak(final int termId, final int termOffset, final long nowNs)
+    {
+        final boolean isRedundant = naks.isRecovering(positionOf(termId, termOffset), nowNs);
+        if (isRedundant)
+        {
+            naksSent.decrementRelease(); // Aeron is about to count it.
+        }
+
+        return isRedundant;
+    }
+
     @Override
     public void sendNak(final long fromPosition, final long toPosition)
     {
         for (long from = fromPosition; from < toPosition; from = termEndOf(from))
         {
-            endpoint.sendNakMessage(connections, source.sessionId(), source.streamId(),
+            endpoint.transmitNak(connections, source.sessionId(), source.streamId(),
                 termIdOf(from), termOffsetOf(from), (int)(Math.min(toPosition, termEndOf(from)) - from));
             naksSent.incrementRelease();
         }

@@ -1,7 +1,9 @@
 package io.belay.driver;
 
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,8 @@ final class LossRecovery
 
     private final DriverSocketListener listener;
     private final ProbeFrames frames = new ProbeFrames();
+    /** Used by the sender. An entry lasts as long as a publication to its address. */
+    private final Map<InetSocketAddress, WeakReference<BaseRtt>> baseRtts = new HashMap<>();
     /** These two pass the controls from the conductor, which creates them, to the sender and the receiver. */
     private final Map<Long, PublicationControl> publicationsById = new ConcurrentHashMap<>();
     private final Queue<ImageControl> newImages = new ConcurrentLinkedQueue<>();
@@ -83,11 +87,20 @@ final class LossRecovery
             }
 
             final PublicationControl control =
-                new PublicationControl(flowControl, frames, listener, () -> publicationsById.remove(id));
+                new PublicationControl(flowControl, this::baseRttOf, frames, listener, () -> publicationsById.remove(id));
             publicationsById.put(id, control);
 
             return control;
         };
+    }
+
+    private BaseRtt baseRttOf(final InetSocketAddress peer)
+    {
+        final BaseRtt created = new BaseRtt();
+        baseRtts.values().removeIf((each) -> each.refersTo(null));
+        final BaseRtt shared = baseRtts.computeIfAbsent(peer, (unknown) -> new WeakReference<>(created)).get();
+
+        return null == shared ? created : shared;
     }
 
     private CongestionControlSupplier wrapCongestionControl(final CongestionControlSupplier supplier)
@@ -96,7 +109,7 @@ final class LossRecovery
         {
             final CongestionControl congestionControl = supplier.newInstance(
                 id, channel, streamId, sessionId, termLength, mtuLength, controlAddress, sender, clock, context, counters);
-            if (channel.isMulticast() || null != channel.nakDelayNs() ||
+            if (controlAddress.getAddress().isMulticastAddress() || null != channel.nakDelayNs() ||
                 "false".equals(channel.channelUri().get(CommonContext.RELIABLE_STREAM_PARAM_NAME)))
             {
                 return congestionControl;
@@ -245,6 +258,23 @@ final class LossRecovery
             {
                 control.onEnd();
             }
+        }
+
+        @Override
+        public void sendNakMessage(
+            final ImageConnection[] to, final int session, final int stream, final int termId, final int offset, final int length)
+        {
+            final ImageControl control = controls.get(compoundKey(session, stream));
+            if (null == control || !control.suppressNak(termId, offset, context.receiverCachedNanoClock().nanoTime()))
+            {
+                transmitNak(to, session, stream, termId, offset, length);
+            }
+        }
+
+        final void transmitNak(
+            final ImageConnection[] to, final int session, final int stream, final int termId, final int offset, final int length)
+        {
+            super.sendNakMessage(to, session, stream, termId, offset, length);
         }
 
         private void attach(final int sessionId, final int streamId, final int termId, final int termOffset)

@@ -17,6 +17,7 @@ final class NakScheduler
     private static final int GAPS_MAX = 1024;
     private static final long RETRY_NS_MIN = 250_000;
     private static final long RETRY_NS_MAX = 100_000_000;
+    private static final long REPLY_TIMEOUT_NS = 500_000_000;
     private static final long REORDERING_NS_MAX = 50_000_000;
 
     /** Sends to the stream's sender. */
@@ -64,6 +65,12 @@ final class NakScheduler
     long rttNs()
     {
         return rttNs;
+    }
+
+    /** Returns whether the first gap begins at or before a position, and its recovery is under way. */
+    boolean isRecovering(final long position, final long nowNs)
+    {
+        return !gaps.isEmpty() && gaps.get(0).from <= position && nowNs - gaps.get(0).timeNs < REPLY_TIMEOUT_NS;
     }
 
     /** Records a datagram. The range of a heartbeat is empty. */
@@ -124,7 +131,8 @@ final class NakScheduler
     void onRttReply(final long requestNs, final long nowNs)
     {
         final long sampleNs = nowNs - requestNs;
-        rttNs = 0 == rttNs ? sampleNs : rttNs + (sampleNs - rttNs) / 4;
+        final boolean isOutdated = 0 == rttNs || (sampleNs < rttNs && 0 == reorderingNs);
+        rttNs = Math.min(BytesInFlight.RTT_NS_MAX, isOutdated ? sampleNs : rttNs + (sampleNs - rttNs) / 4);
         deadlineNs = nowNs;
         for (int i = 0; i < gaps.size(); i++)
         {

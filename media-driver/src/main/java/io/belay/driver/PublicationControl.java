@@ -2,6 +2,7 @@ package io.belay.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 
 import io.aeron.driver.FlowControl;
 import io.aeron.driver.MediaDriver;
@@ -25,13 +26,15 @@ import org.agrona.concurrent.status.CountersManager;
 final class PublicationControl implements FlowControl
 {
     private static final int SHORT_DATAGRAM_BYTES = 1024;
+    private static final long RECEIVER_TIMEOUT_NS = 1_000_000_000;
 
     private final FlowControl flowControl;
     private final ProbeFrames frames;
     private final DriverSocketListener listener;
     private final Runnable onClose;
     private final TailLossProbe probe = new TailLossProbe();
-    private final BytesInFlight flight = new BytesInFlight();
+    private final Function<InetSocketAddress, BaseRtt> baseRtts;
+    private BytesInFlight flight = new BytesInFlight(new BaseRtt());
     private LossRecovery.SendingSocket socket;
     private NanoClock clock;
     private AtomicCounter shortSends;
@@ -43,10 +46,20 @@ final class PublicationControl implements FlowControl
     private boolean isBlocked;
     private boolean isIdle;
     private boolean hasNakScheduler;
+    /** Such a stream has no single path to adapt to. It gets only tail loss probes, and Aeron's flow control sets its pace. */
+    private boolean hasSeveralReceivers;
+    private boolean isMultiDestination;
+    private long receiverId;
+    private long receiverChangeNs;
 
     PublicationControl(
-        final FlowControl flowControl, final ProbeFrames frames, final DriverSocketListener listener, final Runnable onClose)
+        final FlowControl flowControl,
+        final Function<InetSocketAddress, BaseRtt> baseRtts,
+        final ProbeFrames frames,
+        final DriverSocketListener listener,
+        final Runnable onClose)
     {
+        this.baseRtts = baseRtts;
         this.flowControl = flowControl;
         this.frames = frames;
         this.listener = listener;
@@ -68,6 +81,7 @@ final class PublicationControl implements FlowControl
         this.sessionId = sessionId;
         this.streamId = streamId;
         this.initialTermId = initialTermId;
+        isMultiDestination = channel.isMultiDestination();
         termBits = LogBufferDescriptor.positionBitsToShift(termLength);
         clock = context.senderCachedNanoClock();
         shortSends = context.systemCounters().get(SystemCounterDescriptor.SHORT_SENDS);
@@ -85,7 +99,7 @@ final class PublicationControl implements FlowControl
         final int length = datagram.remaining();
         final long position = LogBufferDescriptor.computePosition(header.termId(), header.termOffset(), termBits, initialTermId);
         final boolean isRetransmission = position < sentPosition;
-        if (!flight.admits(isRetransmission, nowNs))
+        if (!hasSeveralReceivers && !flight.admits(isRetransmission, nowNs))
         {
             isBlocked = true;
             shortSends.decrement(); // Aeron is about to count a short send, which would suggest that the socket's buffer is full.
@@ -98,7 +112,7 @@ final class PublicationControl implements FlowControl
         {
             // Single short messages on a link without loss are not counted, so that no RTT request delays them.
             final boolean isCounted = !isIdle || length > SHORT_DATAGRAM_BYTES || probe.hasRecentLoss();
-            if (isCounted && flight.onSent(position, length, isRetransmission, nowNs))
+            if (isCounted && !hasSeveralReceivers && flight.onSent(position, length, isRetransmission, nowNs))
             {
                 requestRtt(nowNs);
             }
@@ -164,7 +178,7 @@ final class PublicationControl implements FlowControl
     {
         probe.onLoss(clock.nanoTime());
 
-        return hasNakScheduler ? 0 : Math.max(lingerNsMin, flight.rttNs() + flight.rttNs() / 4);
+        return hasNakScheduler && !hasSeveralReceivers ? 0 : Math.max(lingerNsMin, flight.rttNs() + flight.rttNs() / 4);
     }
 
     @Override
@@ -176,6 +190,16 @@ final class PublicationControl implements FlowControl
         final int positionBitsToShift,
         final long nowNs)
     {
+        if (receiverId != message.receiverId())
+        {
+            hasSeveralReceivers = isMultiDestination && 0 != receiverId;
+            flight = hasSeveralReceivers ? flight : new BytesInFlight(baseRtts.apply(receiver));
+            receiverId = message.receiverId();
+            receiverChangeNs = nowNs;
+        }
+
+        hasSeveralReceivers &= nowNs - receiverChangeNs < RECEIVER_TIMEOUT_NS;
+
         return flowControl.onStatusMessage(message, receiver, senderLimit, initialTermId, positionBitsToShift, nowNs);
     }
 

@@ -2,6 +2,8 @@ package io.belay.driver;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 
 import io.aeron.ExclusivePublication;
@@ -33,6 +35,8 @@ class LossRecoveryTest
     private static final int DATAGRAM_BYTES = 1_408;
 
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[FULL]);
+    private final List<Publication> bulkPublications = new ArrayList<>();
+    private final List<Subscription> bulkSubscriptions = new ArrayList<>();
     private SimulatedLink link;
     private ExclusivePublication publication;
     private Subscription subscription;
@@ -79,7 +83,13 @@ class LossRecoveryTest
             left--;
         }
 
+        for (int i = 0; i < 10; i++)
+        {
+            bulkPublications.forEach((each) -> each.offer(message));
+        }
+
         link.step();
+        bulkSubscriptions.forEach((each) -> each.poll((buffer, offset, length, header) -> {}, Integer.MAX_VALUE));
         subscription.poll((buffer, offset, length, header) ->
         {
             receivedCount += receivedCount == buffer.getLong(offset) ? 1 : 0;
@@ -260,6 +270,7 @@ class LossRecoveryTest
         NONE     | 200    | 256       | 0        | 0      | 1.02           | 5        | 0.95
         RECEIVER | 200    | 256       | 0        | 0      | 1.02           | 5        | 0.95
         NONE     | 200    | 256       | 0        | 5      | 1.1            | 6        | 0.9
+        RECEIVER | 200    | 256       | 0        | 1      | 1.1            | 6        | 0.3
         NONE     | 200    | 32        | 0        | 0      | 1.2            | 2        | 0.8
         NONE     | 50     | 256       | 20       | 0      | 1.25           | 30       | 0.75
         NONE     | 50     | 64        | 20       | 0      | 1.25           | 30       | 0.5
@@ -291,6 +302,45 @@ class LossRecoveryTest
         awaitAll();
         assertWithin(1, bytesPerByteMax, bytesPerByte(), "bytes per byte");
         assertEquals(0, link.sender.countersReader().getCounterValue(SystemCounterDescriptor.SHORT_SENDS.id()));
+    }
+
+    @Test
+    void shouldKeepTheQueueShortWhenBulkStreamsStartOneAfterAnother() throws IOException
+    {
+        start(Unchanged.NONE);
+        link.stepNs = MS;
+        link.forward.megabits = 50;
+        for (int streamId = 11; streamId <= 13; streamId++)
+        {
+            bulkSubscriptions.add(link.receiver.addSubscription(link.receiverChannel(), streamId));
+            bulkPublications.add(link.sender.addExclusivePublication(link.senderChannel("2m"), streamId));
+            run(500, 0);
+        }
+
+        run(2_000, 0);
+        assertWithin(1, 30, run(500, 0), "ms in the queue");
+        offer(SHORT);
+        assertWithin(1, 40, awaitAll(), "ms");
+    }
+
+    /** A node uses such a channel if its peer's name is not known when it starts. */
+    @Test
+    void shouldRetransmitOnceOnALongLinkToAManualDestination() throws IOException
+    {
+        link = new SimulatedLink(Unchanged.NONE, LinkConfig.PLAIN);
+        subscription = link.receiver.addSubscription(link.receiverChannel(), 10);
+        publication = link.sender.addExclusivePublication("aeron:udp?control-mode=manual|term-length=64k", 10);
+        publication.addDestination(link.destination());
+        link.stepNs = MS;
+        link.back.delayNs = 150 * MS;
+        run(400, 0);
+        link.forward.drops = first(1, (datagram) -> datagram.length > SHORT);
+        assertTrue(offer(SHORT));
+        run(400, 0);
+
+        assertWithin(150, 160, awaitAll(), "ms");
+        assertEquals(1, naks());
+        assertEquals(1, link.sender.countersReader().getCounterValue(SystemCounterDescriptor.RETRANSMITS_SENT.id()));
     }
 
     @Test

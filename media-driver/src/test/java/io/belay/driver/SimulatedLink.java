@@ -141,6 +141,11 @@ final class SimulatedLink implements AutoCloseable
             "|endpoint=127.0.0.1:" + relayAddress.getPort();
     }
 
+    String destination()
+    {
+        return "aeron:udp?endpoint=127.0.0.1:" + relayAddress.getPort();
+    }
+
     String receiverChannel()
     {
         return "aeron:udp?endpoint=127.0.0.1:" + receiverAddress.getPort();

@@ -213,7 +213,8 @@ final class AeronOutboundStream implements OutboundStream
     @Override
     public boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (publication.isClosed() || next.isNeeded() ||
+        // The limit of an IPC stream advances in steps that are too large to show a backlog.
+        if (Channels.isIpc(publication.channel()) || publication.isClosed() || next.isNeeded() ||
             backlog.admits(length, publication.position(), publication.positionLimit(), System.nanoTime()))
         {
             return offer(buffer, offset, length);

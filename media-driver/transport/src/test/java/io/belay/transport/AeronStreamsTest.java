@@ -62,6 +62,18 @@ class AeronStreamsTest
     }
 
     @Test
+    void shouldCarryBulkDataOverIpc()
+    {
+        final InboundStream in = streams.inbound(Channels.ipc(), 1, SourceListener.NONE);
+        final OutboundStream out = streams.outbound(Channels.ipc(Channels.FRAME_TERM_BYTES), 1);
+        for (int i = 0; i < 50; i++)
+        {
+            Await.until("room", () -> in.poll((buffer, offset, length, source) -> true, 10) >= 0 &&
+                out.offerBulk(message, 0, message.capacity()));
+        }
+    }
+
+    @Test
     void shouldThrowWhenTheStreamIsClosed()
     {
         final OutboundStream out = streams.outbound(IPC, 1);
