@@ -338,6 +338,11 @@ public final class ChronicleJournal implements Journal
             wasRollEarly = fits;
             fileFirstSequence = appendedSequence + 1;
         }
+        else if (parts.sealer().isRollRequested(fileFirstSequence) && preparer.isReady())
+        {
+            roll(isBatchFile ? CycleFile.BATCH_FORMAT_VERSION : CycleFile.FORMAT_VERSION);
+            fileFirstSequence = appendedSequence + 1;
+        }
     }
 
     /**

@@ -280,7 +280,7 @@ class CycleRepairTest
         open(new KernelDisk()).fill(9);
         for (int i = 0; i < 9; i++)
         {
-            RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(i).path(), i < 8 ? MIDDLE : 0);
+            RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(i).path(), i > 0 ? MIDDLE : 0);
         }
 
         rig.pass();

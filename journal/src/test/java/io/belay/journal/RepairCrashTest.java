@@ -4,6 +4,7 @@ import io.belay.journal.chronicle.CycleReplacement;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.internal.OfflineRepair;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Interrupts a repair before each of its fsyncs, and then the recovery that follows. */
+@Tag("slow")
 class RepairCrashTest
 {
     @TempDir

@@ -1,17 +1,12 @@
 package io.belay.journal;
 
-import io.belay.journal.cycle.CycleName;
-import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.internal.ColdExchange;
-import io.belay.journal.internal.Damage;
-import io.belay.journal.internal.MissingRange;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,11 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.journal.cycle.CycleName;
+import io.belay.journal.disk.KernelDisk;
+import io.belay.journal.internal.ColdExchange;
+import io.belay.journal.internal.Damage;
+import io.belay.journal.internal.MissingRange;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ScrubberTest
 {
@@ -83,8 +87,8 @@ class ScrubberTest
     @Test
     void shouldResumeAfterARestartAndStillKnowTheDamage() throws IOException
     {
-        RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(0).path(), 300_000);
-        for (int steps = 1; rig.scrubber.scrubbedBytes() < 1200 << 10; steps++)
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(2).path(), 300_000);
+        for (int steps = 1; rig.scrubber.scrubbedBytes() < 1400 << 10; steps++)
         {
             rig.step();
             assertTrue(rig.scrubber.scrubbedBytes() <= steps * (64L << 10));
@@ -107,7 +111,11 @@ class ScrubberTest
     void shouldNotReportAFileThatRetentionDeletesDuringItsCheck() throws IOException
     {
         rig.restart(rig.config.withRetention(1200 << 10, 0));
-        rig.step();
+        while (rig.scrubber.scrubbedBytes() < 1400 << 10)
+        {
+            rig.step(); // The pass reaches the oldest file last.
+        }
+
         rig.seal();
         assertTrue(rig.journal.firstSequence() > 1);
         rig.run();
@@ -246,5 +254,68 @@ class ScrubberTest
         rig.run();
 
         assertEquals(Set.of(hasDirectIo), areReadsDirect);
+    }
+
+    @Test
+    void shouldStillFindDamageWhenTheWriterIsFaster() throws IOException
+    {
+        rig.restart(rig.config.withRetention(4 << 20, 0));
+        for (int file = 0; file < 30; file++)
+        {
+            rig.fill(1);
+            if (file >= 20)
+            {
+                RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(rig.journal.cycles().size() - 2).path(), 300_000);
+            }
+
+            IntStream.range(0, 4).forEach((i) -> rig.step());
+        }
+
+        assertFalse(rig.found.isEmpty());
+    }
+
+    @Test
+    void shouldReportDamageInTheCurrentFileAndRepairItAfterTheNextAppend() throws IOException
+    {
+        for (int i = 0; i < 20; i++)
+        {
+            rig.append(rig.markets.get(i % 3).frame("x".repeat(1000)));
+        }
+
+        rig.seal();
+        final Cycle current = rig.cycle(3);
+        RepairRig.Fault.FLIPPED_BIT.apply(current.path(), RepairRig.offsetOf(current, current.firstSequence()) + 50);
+        rig.pass();
+        assertEquals(current.path(), rig.scrubber.damage().get(0).file());
+
+        assumeTrue(rig.journal.directBytes() > 0, "the file system has no direct I/O");
+        rig.append(rig.markets.get(0).frame("next"));
+        rig.seal();
+        rig.run();
+        rig.heal();
+        rig.assertWhole();
+        assertEquals(1, rig.scrubber.repairedCount());
+    }
+
+    @Test
+    void shouldUseASnapshotAgainAfterATransientError() throws IOException
+    {
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.snapshots.file(storeSnapshot(50)), 100_000);
+        rig.run();
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.scrubber.damage().get(0).file(), 100_000);
+        rig.pass();
+
+        assertNotNull(rig.snapshots.newest(SnapshotRig.MARKET_ID, 50));
+        rig.assertWhole();
+    }
+
+    @Test
+    void shouldRestoreAMissingMarkerBeforeTheNextPass() throws IOException
+    {
+        rig.run();
+        Files.delete(rig.config.directory().resolve("identity"));
+        rig.run();
+
+        assertEquals(rig.journal.journalId(), JournalFiles.open(rig.config.directory()).journalId());
     }
 }

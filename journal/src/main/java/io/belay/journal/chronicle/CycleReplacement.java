@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public record CycleReplacement(JournalPaths paths, Disk disk)
 {
-    /** The number of originals that are kept. The repaired files have all their entries, so they serve only for diagnosis. */
+    /** The number of originals that are kept. The repaired files have all their entries, except for a torn tail. */
     public static final int ORIGINALS_KEPT = 4;
     private static final String INFIX = ".repair";
 

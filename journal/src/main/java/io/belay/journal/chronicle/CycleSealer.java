@@ -51,6 +51,7 @@ public final class CycleSealer implements AutoCloseable
     private Path path;
     private SealingWalk walk;
     private CycleSummary pendingSummary;
+    private volatile long rollSequence;
     private volatile boolean isClientsRequested;
     private boolean isClientsDue;
     private boolean isClientsWritten;
@@ -271,6 +272,27 @@ public final class CycleSealer implements AutoCloseable
                 Files.deleteIfExists(CycleName.clients(cycle.path()));
             }
         }
+    }
+
+    /**
+     * Asks the writer to end a damaged file, so that it can be repaired. Returns false, and does nothing, unless the file is
+     * sealed from memory: reading it would fail the journal. Thread-safe.
+     */
+    public boolean requestRoll(final Cycle cycle)
+    {
+        final boolean isCached = null != cached(cycle);
+        if (isCached)
+        {
+            rollSequence = cycle.firstSequence();
+        }
+
+        return isCached;
+    }
+
+    /** Returns whether the writer should end the file with the given first sequence. Thread-safe. */
+    public boolean isRollRequested(final long fileFirstSequence)
+    {
+        return rollSequence == fileFirstSequence;
     }
 
     /** Makes the next summary come with the deduplication tables, because the stored ones are damaged. Thread-safe. */

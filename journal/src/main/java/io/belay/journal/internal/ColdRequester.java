@@ -1,22 +1,14 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.FileSnapshotStore;
-import io.belay.journal.SnapshotHead;
-import io.belay.journal.SnapshotHeadCodec;
-import io.belay.journal.SnapshotWriter;
-import io.belay.journal.StoredSnapshot;
-import io.belay.journal.disk.Disk;
-import io.belay.journal.snapshot.SnapshotDirectory;
-import io.belay.journal.snapshot.SnapshotName;
-import io.belay.wire.MarketId;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+
+import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.disk.Disk;
+import io.belay.journal.snapshot.SnapshotName;
 
 /** The node's side of the {@link ColdExchange}. It requests what the peer has not supplied since the previous call. */
 final class ColdRequester
@@ -75,25 +67,9 @@ final class ColdRequester
             return false;
         }
 
-        try (InputStream in = Files.newInputStream(file))
+        try
         {
-            final StoredSnapshot snapshot = SnapshotDirectory.read(marketId, file);
-            if (null == snapshot)
-            {
-                throw new IOException("the cold tier's snapshot of market " + MarketId.toHex(marketId) + " is corrupt");
-            }
-
-            final SnapshotHead head = SnapshotHeadCodec.decode(in.readNBytes(snapshot.headLength()));
-            final UnsafeBuffer chunk = new UnsafeBuffer(new byte[DeviceReader.CHUNK_BYTES]);
-            try (SnapshotWriter writer = snapshots.begin(head, snapshot.bytesLength()))
-            {
-                for (int count = in.read(chunk.byteArray()); count >= 0; count = in.read(chunk.byteArray()))
-                {
-                    writer.write(chunk, 0, count);
-                }
-
-                writer.commit(snapshot.sha256());
-            }
+            SnapshotTargets.copyInto(snapshots, marketId, file);
 
             return true;
         }

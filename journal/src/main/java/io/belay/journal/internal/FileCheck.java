@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /** Verifies a file from the device, one chunk per step. The file consists of sections that each have a digest or a checksum. */
-final class FileCheck
+final class FileCheck implements ScrubTarget.Check
 {
     private static final int SUMMARY_CRC_OFFSET = Entry.HEADER_LENGTH + CycleSummaryDecoder.crc32cEncodingOffset();
     private static final int SUMMARY_SHA_OFFSET = Entry.HEADER_LENGTH + CycleSummaryDecoder.sha256EncodingOffset();
@@ -107,8 +107,8 @@ final class FileCheck
             new Section(snapshot.bytesLength(), snapshot.sha256(), 0));
     }
 
-    /** Verifies the next chunk, and returns its length. */
-    long step() throws IOException
+    @Override
+    public long step() throws IOException
     {
         final long start = offset;
         final long end = (offset & -DeviceReader.CHUNK_BYTES) + DeviceReader.CHUNK_BYTES;
@@ -165,19 +165,15 @@ final class FileCheck
         }
     }
 
-    boolean isDone()
+    @Override
+    public boolean isDone()
     {
         return isDamaged || verifiedSections == sectionCount;
     }
 
-    /** Verifies whatever remains of the file without pausing, and returns the result. */
-    boolean isIntact() throws IOException
+    @Override
+    public boolean isDamaged()
     {
-        while (!isDone())
-        {
-            step();
-        }
-
-        return !isDamaged;
+        return isDamaged;
     }
 }

@@ -26,10 +26,14 @@ final class JournalTargets
     private final JournalStorage storage;
     private final DamageList damage;
     private final CycleRepairs repairs;
+    private final UnsealedTargets unsealed;
     private Cycle damagedClients;
 
-    JournalTargets(final OpenJournal journal, final JournalStorage storage, final DamageList damage, final CycleRepairs repairs)
+    JournalTargets(
+        final OpenJournal journal, final JournalStorage storage, final DamageList damage, final CycleRepairs repairs,
+        final UnsealedTargets unsealed)
     {
+        this.unsealed = unsealed;
         this.journal = journal;
         this.storage = storage;
         this.damage = damage;
@@ -39,12 +43,30 @@ final class JournalTargets
 
     List<ScrubTarget> of(final Cycle cycle)
     {
-        return List.of(new EntriesTarget(cycle), new SummaryTarget(cycle), new ClientsTarget(cycle));
+        return null == cycle.summary() ? List.of(unsealed.of(cycle)) :
+            List.of(new EntriesTarget(cycle), new SummaryTarget(cycle), new ClientsTarget(cycle));
     }
 
     List<ScrubTarget> markers()
     {
         return List.of(new MarkerTarget(true), new MarkerTarget(false));
+    }
+
+    /** Starts the repair of the files that were found damaged before they were sealed. */
+    void repairNewlySealed(final long nowMs)
+    {
+        for (final Cycle cycle : unsealed.takeSealed())
+        {
+            final Cycle sealed = catalog.containing(cycle.firstSequence());
+            if (null == sealed)
+            {
+                damage.forget(cycle.path());
+            }
+            else if (null != damage.get(cycle.path()))
+            {
+                repairs.onDamaged(sealed, "is corrupt", nowMs);
+            }
+        }
     }
 
     /** Resolves the damage of deduplication tables once the sealer has written newer ones. */

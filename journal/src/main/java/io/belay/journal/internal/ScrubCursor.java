@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ScrubCursor
 {
     private static final int NUMBERS_MAX = 1 << 20;
-    private static final int FIXED_NUMBERS = 8;
+    private static final int FIXED_NUMBERS = 7;
 
     /** The cycles that were damaged or could not be checked when the cursor was saved. */
     final Set<Long> suspectCycles = new TreeSet<>();
@@ -25,11 +25,9 @@ final class ScrubCursor
     final Set<Long> knownSnapshots = new TreeSet<>();
     volatile long passStartMs;
     volatile long passEndMs;
-    /** The last cycle that the current pass has verified. This and the next two fields give a cycle's first sequence. */
-    long passSequence;
-    /** The cycle with which the current pass ends, or -1 between passes. */
-    long passLastSequence = -1;
-    /** The cycles after this one are new. */
+    /** The current pass has yet to verify the cycles that start at or before this sequence; -1 between passes. */
+    long passSequence = -1;
+    /** The cycles that start after this sequence are new. */
     long newestSequence;
 
     private final JournalStorage storage;
@@ -54,11 +52,10 @@ final class ScrubCursor
             passStartMs = saved[1];
             passEndMs = saved[2];
             passSequence = saved[3];
-            passLastSequence = saved[4];
-            newestSequence = saved[5];
+            newestSequence = saved[4];
             for (int i = 0; i < saved.length - FIXED_NUMBERS; i++)
             {
-                final Set<Long> set = i < saved[6] ? suspectCycles : i < saved[6] + saved[7] ? dueSnapshots : knownSnapshots;
+                final Set<Long> set = i < saved[5] ? suspectCycles : i < saved[5] + saved[6] ? dueSnapshots : knownSnapshots;
                 set.add(saved[FIXED_NUMBERS + i]);
             }
         }
@@ -73,7 +70,7 @@ final class ScrubCursor
     void save() throws IOException
     {
         final long[] numbers = LongStream.concat(
-            LongStream.of(storage.journalId(), passStartMs, passEndMs, passSequence, passLastSequence, newestSequence,
+            LongStream.of(storage.journalId(), passStartMs, passEndMs, passSequence, newestSequence,
                 suspectCycles.size(), dueSnapshots.size()),
             Stream.of(suspectCycles, dueSnapshots, knownSnapshots).flatMap(Set::stream).mapToLong(Long::longValue)).toArray();
         if (!Arrays.equals(numbers, saved))

@@ -53,7 +53,7 @@ final class ScrubSchedule
         listed = snapshots.all();
         final Set<Long> ids = listed.stream().map(ScrubCursor::idOf).collect(Collectors.toSet());
         final boolean isFirstPass = 0 == cursor.passStartMs;
-        if (cursor.passLastSequence < 0 && (isFirstPass || Math.abs(nowMs - cursor.passStartMs) >= intervalMs))
+        if (cursor.passSequence < 0 && (isFirstPass || Math.abs(nowMs - cursor.passStartMs) >= intervalMs))
         {
             if (isFirstPass)
             {
@@ -63,8 +63,7 @@ final class ScrubSchedule
             }
 
             cursor.passStartMs = nowMs;
-            cursor.passSequence = -1;
-            cursor.passLastSequence = cursor.newestSequence;
+            cursor.passSequence = Long.MAX_VALUE;
             cursor.dueSnapshots.addAll(cursor.knownSnapshots);
         }
 
@@ -109,9 +108,10 @@ final class ScrubSchedule
         });
     }
 
+    /** A pass starts with the newest file. From the oldest, it could lose every file to retention before finishing it. */
     private Task nextOfPass(final long nowMs)
     {
-        if (cursor.passLastSequence < 0)
+        if (cursor.passSequence < 0)
         {
             return null;
         }
@@ -121,24 +121,29 @@ final class ScrubSchedule
             return nextSnapshot(dueSnapshots);
         }
 
-        final Cycle cycle = sealedAfter(cursor.passSequence);
-        if (null != cycle && cycle.firstSequence() <= cursor.passLastSequence)
+        final Cycle cycle = catalog.containing(cursor.passSequence);
+        if (null != cycle)
         {
-            return new Task(journal.of(cycle).iterator(), () -> cursor.passSequence = cycle.firstSequence());
+            return new Task(journal.of(cycle).iterator(), () -> cursor.passSequence = cycle.firstSequence() - 1);
         }
 
         return new Task(journal.markers().iterator(), () ->
         {
-            cursor.passLastSequence = -1;
+            cursor.passSequence = -1;
             cursor.passEndMs = nowMs;
         });
     }
 
+    /**
+     * Returns the next new file. If the writer is faster than the scrubber, files are skipped and left to the next pass, so that
+     * the chosen one is verified before retention deletes it.
+     */
     private Cycle sealedAfter(final long sequence)
     {
         final List<Cycle> cycles = catalog.all();
+        final int oldest = 1 == catalog.firstSequence() ? 0 : Math.max(0, Math.min(cycles.size() / 2, cycles.size() - 2));
         Cycle found = null;
-        for (int i = cycles.size() - 1; i >= 0 && cycles.get(i).firstSequence() > sequence; i--)
+        for (int i = cycles.size() - 1; i >= oldest && cycles.get(i).firstSequence() > sequence; i--)
         {
             found = null == cycles.get(i).summary() ? found : cycles.get(i);
         }
@@ -149,8 +154,8 @@ final class ScrubSchedule
     /** Returns some files, and others at the next call, for a check of their length. */
     List<ScrubTarget> sample()
     {
-        final List<ScrubTarget> targets = new ArrayList<>();
-        sample(catalog.all()).filter((cycle) -> null != cycle.summary()).map(journal::of).forEach(targets::addAll);
+        final List<ScrubTarget> targets = new ArrayList<>(journal.markers());
+        sample(catalog.all()).map(journal::of).forEach(targets::addAll);
         sample(listed).map(snapshots::of).forEach(targets::add);
         sampled += SAMPLE_COUNT;
 

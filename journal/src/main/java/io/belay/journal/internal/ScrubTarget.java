@@ -17,8 +17,30 @@ interface ScrubTarget
         return 1;
     }
 
-    FileCheck open(DeviceReader reader) throws IOException;
+    Check open(DeviceReader reader) throws IOException;
 
     /** Reports the damage, and repairs it or starts its repair. The problem is the predicate of a sentence about the file. */
     void onDamaged(String problem, long nowMs) throws IOException;
+
+    /** A verification in progress. */
+    interface Check
+    {
+        /** Verifies the next chunk, and returns its length. */
+        long step() throws IOException;
+
+        boolean isDone();
+
+        boolean isDamaged();
+
+        /** Verifies whatever remains of the file without pausing, and returns the result. */
+        default boolean isIntact() throws IOException
+        {
+            while (!isDone())
+            {
+                step();
+            }
+
+            return !isDamaged();
+        }
+    }
 }

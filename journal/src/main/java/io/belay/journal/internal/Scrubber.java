@@ -67,7 +67,8 @@ public final class Scrubber implements Agent
             open.config().reserveBytes() + open.config().cycleBytes());
         damage = new DamageList(listener);
         repairs = new CycleRepairs(open, storage, damage);
-        journalTargets = new JournalTargets(open, storage, damage, repairs);
+        journalTargets = new JournalTargets(
+            open, storage, damage, repairs, new UnsealedTargets(open, journal::durableSequence, damage));
         snapshotTargets = new SnapshotTargets(snapshots, damage);
         coldTier = new ColdRequester(nodeDirectory, snapshots, open.disk());
         cursor = new ScrubCursor(storage);
@@ -110,20 +111,25 @@ public final class Scrubber implements Agent
         for (final int number : List.copyOf(suspectCycles))
         {
             final Cycle cycle = catalog.after(number - 1);
-            if (null == cycle || cycle.cycle() != number)
-            {
-                suspectCycles.remove(number);
-            }
-            else if (null != cycle.summary())
+            if (null != cycle && cycle.cycle() == number)
             {
                 journalTargets.of(cycle).forEach((target) -> verifier.verifyNow(target, nowMs));
-                suspectCycles.remove(number);
             }
+
+            suspectCycles.remove(number);
         }
 
         for (final StoredSnapshot snapshot : List.copyOf(suspectSnapshots))
         {
-            verifier.verifyNow(snapshotTargets.of(snapshot), nowMs);
+            if (snapshot.totalLength() <= TargetVerifier.UNTHROTTLED_BYTES_MAX)
+            {
+                verifier.verifyNow(snapshotTargets.of(snapshot), nowMs);
+            }
+            else
+            {
+                cursor.knownSnapshots.remove(ScrubCursor.idOf(snapshot));
+            }
+
             suspectSnapshots.remove(snapshot);
         }
     }
@@ -133,8 +139,9 @@ public final class Scrubber implements Agent
         schedule.refresh(nowMs);
         schedule.sample().forEach((target) -> verifier.checkLength(target, nowMs));
         verifier.retryFailed(nowMs);
+        journalTargets.repairNewlySealed(nowMs);
         journalTargets.checkClients();
-        snapshotTargets.refresh();
+        snapshotTargets.refresh(nowMs);
         try
         {
             if (Math.abs(nowMs - savedMs) >= SAVE_MS)
@@ -161,7 +168,7 @@ public final class Scrubber implements Agent
         cursor.save();
     }
 
-    /** Verifies the file that contains a sequence without throttling, as soon as it is sealed. */
+    /** Verifies the file that contains a sequence without throttling. */
     public void checkNow(final long sequence)
     {
         final Cycle cycle = catalog.containing(sequence);
@@ -171,7 +178,7 @@ public final class Scrubber implements Agent
         }
     }
 
-    /** Verifies a snapshot without throttling. */
+    /** Verifies a snapshot without throttling, or like a new one if it is large. */
     public void checkNow(final StoredSnapshot snapshot)
     {
         suspectSnapshots.add(snapshot);

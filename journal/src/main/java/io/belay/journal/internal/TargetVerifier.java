@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  */
 final class TargetVerifier implements AutoCloseable
 {
+    static final long UNTHROTTLED_BYTES_MAX = 256 << 20;
     private static final long RETRY_MS = 5_000;
 
     private final JournalStorage storage;
@@ -26,7 +27,7 @@ final class TargetVerifier implements AutoCloseable
     private final Map<Path, Failure> failures = new LinkedHashMap<>();
     private volatile String problem;
     private ScrubTarget current;
-    private FileCheck check;
+    private ScrubTarget.Check check;
 
     private record Failure(ScrubTarget target, long timeMs, String message)
     {
@@ -59,7 +60,11 @@ final class TargetVerifier implements AutoCloseable
             verifiedBytes.addAndGet(check.step());
             if (check.isDone())
             {
-                if (!check.isIntact())
+                if (check.isDamaged() && current.lengthMin() > UNTHROTTLED_BYTES_MAX && current.isCurrent())
+                {
+                    current.onDamaged(reader.describeDamage(), nowMs);
+                }
+                else if (check.isDamaged())
                 {
                     verifyNow(current, nowMs); // The file may have been repaired since it was opened.
                 }
