@@ -1,5 +1,10 @@
 package io.belay.journal;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
+
 import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
@@ -26,11 +31,6 @@ import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
-
-import java.io.IOException;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
 
 /**
  * The on-disk {@link Journal}. {@link JournalFiles} describes its directory, and {@link Envelope} the header of each record.

@@ -1,14 +1,10 @@
 package io.belay.journal;
 
-import io.belay.journal.chronicle.CycleReplacement;
-import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.internal.OfflineRepair;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +14,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.internal.OfflineRepair;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Interrupts a repair before each of its fsyncs, and then the recovery that follows. */
 @Tag("slow")

@@ -1,5 +1,11 @@
 package io.belay.files;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
@@ -14,12 +20,6 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.internal.ColdExchange;
 import io.belay.journal.internal.MissingRange;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Answers the local node's requests for the entries and snapshots that its damaged files have lost. */
 final class NodeRepairSession implements SupervisedWorker.Session

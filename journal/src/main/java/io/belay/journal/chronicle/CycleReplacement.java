@@ -1,12 +1,5 @@
 package io.belay.journal.chronicle;
 
-import io.belay.journal.CycleSummary;
-import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.RetentionMarker;
-import io.belay.journal.cycle.SummaryFile;
-import io.belay.journal.disk.Disk;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +7,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+
+import io.belay.journal.CycleSummary;
+import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.RetentionMarker;
+import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.disk.Disk;
 
 /**
  * Replaces a cycle file and its summary with repaired ones, so that a crash leaves either both old or both new files.

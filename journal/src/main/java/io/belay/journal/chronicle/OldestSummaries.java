@@ -1,5 +1,10 @@
 package io.belay.journal.chronicle;
 
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
@@ -13,11 +18,6 @@ import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
-
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Restores the lost summaries of a journal's oldest files. The sealer cannot, because retention has deleted the state before

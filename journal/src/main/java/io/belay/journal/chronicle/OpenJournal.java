@@ -1,11 +1,11 @@
 package io.belay.journal.chronicle;
 
+import java.util.function.Function;
+
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.disk.Disk;
-
-import java.util.function.Function;
 
 /**
  * The parts of an open journal that scrubbing and repair use, and that its public API must not expose.

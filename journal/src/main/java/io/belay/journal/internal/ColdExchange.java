@@ -1,13 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.NumberFile;
-import io.belay.journal.snapshot.SnapshotName;
-import io.belay.wire.MarketId;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -24,6 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+
+import io.belay.journal.disk.Disk;
+import io.belay.journal.disk.KernelDisk;
+import io.belay.journal.disk.NumberFile;
+import io.belay.journal.snapshot.SnapshotName;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The files through which a running node gets entries and snapshots from the cold tier, which only {@code belay files run} can

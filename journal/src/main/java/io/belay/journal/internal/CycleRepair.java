@@ -1,13 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.Sha256;
-import io.belay.journal.chronicle.CycleReplacement;
-import io.belay.journal.cycle.CycleName;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -16,6 +8,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.Sha256;
+import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.CycleName;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 
 /** One attempt to repair a cycle file. Any thread may offer entries; the other methods belong to the thread that created it. */
 final class CycleRepair implements PendingRepair, AutoCloseable

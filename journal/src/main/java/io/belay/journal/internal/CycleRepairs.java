@@ -1,12 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.chronicle.CycleReplacement;
-import io.belay.journal.chronicle.OpenJournal;
-import io.belay.journal.cycle.CorruptionAdvice;
-import org.agrona.CloseHelper;
-
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.chronicle.OpenJournal;
+import io.belay.journal.cycle.CorruptionAdvice;
+import org.agrona.CloseHelper;
 
 /** Repairs the damaged cycle files of an open journal, a few at a time. Belongs to the scrubber's thread. */
 final class CycleRepairs implements AutoCloseable

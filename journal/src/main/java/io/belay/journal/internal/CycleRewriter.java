@@ -1,5 +1,14 @@
 package io.belay.journal.internal;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleFile;
@@ -16,15 +25,6 @@ import io.belay.wire.FrameBatchBuilder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Writes a complete cycle file from the intact records of a damaged one and the fetched entries. The result has the layout of the

@@ -1,15 +1,6 @@
 package io.belay.journal.internal;
 
-import com.sun.nio.file.ExtendedOpenOption;
-import io.belay.journal.disk.BackgroundThread;
-import io.belay.journal.disk.Disk;
-import io.belay.journal.disk.RegularFile;
-import io.belay.journal.disk.WriteThroughFile;
-import org.agrona.BitUtil;
-import org.agrona.BufferUtil;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,7 +11,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import com.sun.nio.file.ExtendedOpenOption;
+import io.belay.journal.disk.BackgroundThread;
+import io.belay.journal.disk.Disk;
+import io.belay.journal.disk.RegularFile;
+import io.belay.journal.disk.WriteThroughFile;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads one file at a time from the device, because the page cache would hide a bad sector. Blocks that cannot be read appear as

@@ -1,5 +1,10 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
 import io.belay.journal.CommonPoint;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -8,11 +13,6 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
 
 /** Supplies a repair from the files of another journal, which may be damaged too. Never modifies them. */
 public final class DirectoryEntrySource implements EntrySource

@@ -1,5 +1,10 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.Sha256;
 import io.belay.journal.StoredSnapshot;
@@ -8,11 +13,6 @@ import io.belay.sbe.journal.ClientWindowsDecoder;
 import io.belay.sbe.journal.CycleSummaryDecoder;
 import io.belay.sbe.journal.MarketClientsDecoder;
 import io.belay.wire.Entry;
-
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /** Verifies a file from the device, one chunk per step. The file consists of sections that each have a digest or a checksum. */
 final class FileCheck implements ScrubTarget.Check

@@ -1,5 +1,11 @@
 package io.belay.journal.internal;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.EntryHandler;
@@ -10,12 +16,6 @@ import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
-
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Finds the intact records of a damaged cycle file. Not thread-safe.

@@ -1,9 +1,9 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.disk.Disk;
-
-import java.io.IOException;
 
 /**
  * The directory and the disk of a journal.

@@ -1,5 +1,9 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.chronicle.OpenJournal;
@@ -10,10 +14,6 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 
 /** The files of an open journal that are scrubbed, each with the response to its damage. */
 final class JournalTargets

@@ -1,5 +1,12 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
+import java.util.function.Consumer;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.Markets;
@@ -12,13 +19,6 @@ import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.disk.KernelDisk;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
-import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Repairs the journal of a stopped node, by the same rules as the {@link Scrubber}. It also repairs files without a summary, as

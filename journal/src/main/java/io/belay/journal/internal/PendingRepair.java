@@ -1,8 +1,8 @@
 package io.belay.journal.internal;
 
-import org.agrona.DirectBuffer;
-
 import java.util.List;
+
+import org.agrona.DirectBuffer;
 
 /** A repair that waits for the entries that a damaged file has lost. */
 public interface PendingRepair

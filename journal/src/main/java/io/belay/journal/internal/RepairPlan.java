@@ -1,17 +1,17 @@
 package io.belay.journal.internal;
 
-import io.belay.wire.Crc32c;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+
+import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Collects the entries that a file has lost, and returns them in the order of the gaps. Not thread-safe.

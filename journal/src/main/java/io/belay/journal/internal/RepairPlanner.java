@@ -1,15 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.CommonPoint;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.EpochChain;
-import io.belay.journal.MarketHistory;
-import io.belay.journal.Markets;
-import io.belay.wire.Entry;
-import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
-import org.agrona.DirectBuffer;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +9,16 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
+import io.belay.journal.CommonPoint;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.EpochChain;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Markets;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
 
 /**
  * Derives which entries a damaged file has lost, from its intact entries and the state of the markets before and after it. Does

@@ -1,8 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.StoredSnapshot;
-import io.belay.journal.disk.NumberFile;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -10,6 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+
+import io.belay.journal.StoredSnapshot;
+import io.belay.journal.disk.NumberFile;
 
 /** The progress of scrubbing, which the file {@code scrub} keeps across restarts. Without a valid file, a new pass starts. */
 final class ScrubCursor

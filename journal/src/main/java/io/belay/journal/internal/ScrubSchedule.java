@@ -1,9 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.StoredSnapshot;
-import io.belay.journal.cycle.CycleCatalog;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -12,6 +8,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
+import io.belay.journal.Cycle;
+import io.belay.journal.StoredSnapshot;
+import io.belay.journal.cycle.CycleCatalog;
 
 /** Chooses the files to verify next. New cycle files, new snapshots and the periodic pass take turns, so that none starves. */
 final class ScrubSchedule

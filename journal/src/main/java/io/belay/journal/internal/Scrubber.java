@@ -1,5 +1,13 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.Cycle;
 import io.belay.journal.FileSnapshotStore;
@@ -11,14 +19,6 @@ import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Verifies a node's sealed files and snapshots from the device, and repairs them. Run it on one background thread that sleeps

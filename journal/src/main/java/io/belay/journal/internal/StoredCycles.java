@@ -1,5 +1,17 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.Stream;
+
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleDefect;
@@ -17,18 +29,6 @@ import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.ObjIntConsumer;
-import java.util.stream.Stream;
 
 /** Lists the cycles of a journal that cannot be opened, including those whose header or whole file is lost. */
 final class StoredCycles

@@ -1,7 +1,5 @@
 package io.belay.journal.internal;
 
-import io.belay.journal.cycle.CycleName;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+
+import io.belay.journal.cycle.CycleName;
 
 /**
  * Runs the checks of the scrubber. A file that cannot be opened, or whose damage cannot be handled, is reported as a problem and

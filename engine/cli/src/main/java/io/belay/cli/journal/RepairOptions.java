@@ -1,5 +1,15 @@
 package io.belay.cli.journal;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesSettings;
 import io.belay.files.internal.ColdEntrySource;
@@ -14,21 +24,11 @@ import io.belay.journal.tools.CommandException;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
-import io.belay.node.internal.repair.PeerEntrySource;
 import io.belay.node.config.FilesKeys;
+import io.belay.node.internal.repair.PeerEntrySource;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** The options of {@code belay verify --repair}, and the sources of entries that they select. */
 final class RepairOptions

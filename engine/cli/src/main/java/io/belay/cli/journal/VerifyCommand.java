@@ -1,5 +1,12 @@
 package io.belay.cli.journal;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
@@ -19,13 +26,6 @@ import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code belay verify}: checks the integrity of a journal.

@@ -1,5 +1,11 @@
 package io.belay.files.internal;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentReader;
@@ -9,12 +15,6 @@ import io.belay.journal.internal.MissingRange;
 import io.belay.journal.internal.PendingRepair;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
-
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Supplies a repair from a cold tier. Reads the objects of every history, and lets the repair choose. Not thread-safe. */
 public final class ColdEntrySource implements EntrySource
