@@ -41,7 +41,8 @@ import org.agrona.concurrent.EpochClock;
  * <p>
  * Only one instance can have a directory open at a time; a file lock enforces this. Appending, syncing and closing are not
  * thread-safe and belong to one <i>writer thread</i>. Methods that other threads may call are marked thread-safe, here or in
- * {@link Journal}. Appending frames and syncing do not allocate, except when the journal rolls to a new file.
+ * {@link Journal}. Appending frames and syncing do not allocate, except when the journal rolls to a new file
+ * or trims old epochs.
  * <p>
  * Run {@link #housekeeping()} on a background thread:
  * <pre>{@code
@@ -80,6 +81,7 @@ public final class ChronicleJournal implements Journal
     private final CyclePreparer preparer;
     private final CycleWriter writer;
     private final Retention retention;
+    private final EpochTrimmer trimmer;
     private final EntryHolder sharedHolder;
     private final JournalHousekeeping housekeeping;
     private final int directBytes;
@@ -123,11 +125,12 @@ public final class ChronicleJournal implements Journal
         this.fileFirstSequence = appendedSequence + 1;
         retention = new Retention(catalog, paths, journalId, config, clock, disk);
         sharedHolder = retention.newHolder("program");
+        trimmer = new EpochTrimmer(catalog);
         final CycleSealer sealer =
             new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener);
         housekeeping = new JournalHousekeeping(
             preparer,
-            sealer,
+            sealer.aroundEachFile(trimmer::propose, trimmer::applyConfirmed),
             retention,
             new HousekeepingThrottle(() -> isRolling ? 0 : durableBytes),
             this::durableSequence,
@@ -423,6 +426,7 @@ public final class ChronicleJournal implements Journal
         isRolling = false;
         durableSequence = appendedSequence;
         listener.onSync(appendedSequence, System.nanoTime() - startNs);
+        trimmer.confirmNext(markets);
     }
 
     private void checkWritable()

@@ -11,7 +11,7 @@ import io.belay.wire.Epoch;
  * they do not share. The journal id distinguishes separate clusters, whose epoch numbers start at the same values.
  * <p>
  * A chain received from a peer may contain only the newest epochs. The comparison starts at the oldest epoch that is in both
- * chains.
+ * chains, and starts again after each trimmed element. A trimmed epoch never counts as shared.
  */
 @Internal
 public final class CommonPoint
@@ -57,23 +57,57 @@ public final class CommonPoint
      */
     public static int newestShared(final EpochChain a, final EpochChain b)
     {
-        if (a.isEmpty() || b.isEmpty())
+        int shared = -1;
+        for (int i = 0; i < a.size(); i++)
         {
-            return -1;
+            shared = 0 == i || a.isTrimmed(i - 1) ? Math.max(shared, sharedFrom(a, i, b, b.indexOf(a.epoch(i)))) : shared;
         }
 
-        final int firstInA = a.indexOf(b.epoch(0));
-        int i = Math.max(0, firstInA);
-        int j = firstInA >= 0 ? 0 : Math.max(0, b.indexOf(a.epoch(0)));
-        final int first = i;
-        while (i < a.size() && j < b.size() && a.epoch(i) == b.epoch(j) && a.position(i) == b.position(j) &&
-            a.ownerJournalId(i) == b.ownerJournalId(j))
+        for (int j = 0; j < b.size(); j++)
+        {
+            shared = 0 == j || b.isTrimmed(j - 1) ? Math.max(shared, sharedFrom(a, a.indexOf(b.epoch(j)), b, j)) : shared;
+        }
+
+        return shared;
+    }
+
+    /** Compares two chains from the given indexes, which may be -1, and returns the last index in {@code a} that matches. */
+    private static int sharedFrom(final EpochChain a, final int first, final EpochChain b, final int firstInB)
+    {
+        int i = first;
+        int j = firstInB;
+        while (i >= 0 && j >= 0 && i < a.size() && j < b.size() && isSame(a, i, b, j))
         {
             i++;
             j++;
         }
 
         return i > first ? i - 1 : -1;
+    }
+
+    private static boolean isSame(final EpochChain a, final int i, final EpochChain b, final int j)
+    {
+        return a.epoch(i) == b.epoch(j) && a.position(i) == b.position(j) && a.ownerJournalId(i) == b.ownerJournalId(j) &&
+            !a.isTrimmed(i);
+    }
+
+    /**
+     * Returns whether a history is an earlier state of another one, which has trimmed the epoch in which they would be compared.
+     * Established epochs branch only at a forced promotion, and those are never trimmed. The two are therefore the same history
+     * if they have the same newest forced promotion, or none and the same origin. Where the earlier one's uncommitted tail begins
+     * is unknown, so it can be replaced by a snapshot, but not continued.
+     *
+     * @param earlier the entire chain of the history that may be earlier.
+     * @param later   the entire chain of the other history.
+     * @return true if the later history has everything that was committed in the earlier one.
+     */
+    public static boolean isTrimmedPrefix(final EpochChain earlier, final EpochChain later)
+    {
+        final int newest = earlier.newestEstablished();
+
+        return newest >= 0 && later.hasTrimmed(earlier.epoch(newest), earlier.position(newest)) && isSame(
+            earlier, TrimmedChains.branchOf(earlier, newest),
+            later, TrimmedChains.branchOf(later, later.indexAt(earlier.position(newest))));
     }
 
     /**

@@ -90,6 +90,12 @@ public final class EpochAllocator
         return Epoch.counter(epoch) >= FORCED_SKIP_MIN;
     }
 
+    /** Returns whether the step between two consecutive epochs of a history is that of a forced promotion. */
+    static boolean isForcedStep(final long previous, final long epoch)
+    {
+        return Epoch.counter(epoch) - Epoch.counter(previous) >= FORCED_SKIP_MIN;
+    }
+
     public boolean isOwn(final long epoch)
     {
         return Epoch.nodeId(epoch) == nodeId;

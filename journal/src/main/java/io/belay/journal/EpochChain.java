@@ -13,6 +13,8 @@ import org.agrona.DirectBuffer;
  * the start position, the replica set, and whether the epoch is <i>established</i>, which means that its EpochStart entry is
  * fsynced at W replicas. Not thread-safe.
  * <p>
+ * Old epochs whose entries have been deleted may be {@linkplain #isTrimmed trimmed}: one element then stands for several epochs.
+ * <p>
  * An {@code index} parameter ranges from 0, the oldest epoch, to {@code size() - 1}. Accessors do not check it.
  */
 @PublicApi
@@ -23,6 +25,9 @@ public final class EpochChain
      * repeatedly would build a chain that does not fit into a message.
      */
     public static final int STATED_COUNT_MAX = 128;
+
+    /** The owner's journal id in an element that stands for trimmed epochs. */
+    static final long TRIMMED_JOURNAL_ID = 0x4445_4D4D_4952_5400L;
 
     private int size;
     private long[] epochs = new long[4];
@@ -162,13 +167,63 @@ public final class EpochChain
 
     private long epochAt(final long position)
     {
+        final int i = indexAt(position);
+
+        return i < 0 ? Epoch.NONE : epochs[i];
+    }
+
+    /** Returns the index of the last element that starts at or before a position, or -1 if there is none. */
+    int indexAt(final long position)
+    {
         int i = size - 1;
         while (i >= 0 && positions[i] > position)
         {
             i--;
         }
 
-        return i < 0 ? Epoch.NONE : epochs[i];
+        return i;
+    }
+
+    /**
+     * Merges the epochs before an index into a few {@linkplain #isTrimmed trimmed elements}. The epochs that identify the history
+     * remain: its origin, those around each forced promotion, and that of the last frame before the index.
+     *
+     * @param index the oldest epoch that must remain. The journal must have no entry of an earlier one.
+     */
+    public void trimBefore(final int index)
+    {
+        final EpochChain trimmed = TrimmedChains.trim(this, index);
+        size = 0;
+        addFirst(trimmed, trimmed.size);
+    }
+
+    /**
+     * Returns whether an element stands for all epochs up to the next element. It has the number, position and txid of the first
+     * of them, and no replicas. The first and the last element are never trimmed.
+     */
+    public boolean isTrimmed(final int index)
+    {
+        return TRIMMED_JOURNAL_ID == ownerJournalIds[index];
+    }
+
+    /**
+     * Returns whether the epoch at a position is unknown, because it has been trimmed.
+     */
+    public boolean isTrimmedAt(final long position)
+    {
+        final int i = indexAt(position);
+
+        return i >= 0 && i + 1 < size && isTrimmed(i);
+    }
+
+    /**
+     * Returns whether both the epoch and the position of an entry are within the range of one trimmed element.
+     */
+    public boolean hasTrimmed(final long epoch, final long position)
+    {
+        final int i = indexAt(position);
+
+        return isTrimmedAt(position) && epochs[i] <= epoch && epoch < epochs[i + 1];
     }
 
     /**
@@ -381,7 +436,13 @@ public final class EpochChain
      */
     public int firstStated()
     {
-        return Math.max(0, size - STATED_COUNT_MAX);
+        int first = size;
+        while (first > 0 && size - first < STATED_COUNT_MAX && !isTrimmed(first - 1))
+        {
+            first--;
+        }
+
+        return first;
     }
 
     /**

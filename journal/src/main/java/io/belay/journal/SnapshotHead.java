@@ -23,7 +23,7 @@ public final class SnapshotHead
     private static final long STORED_NEVER = 0;
 
     final Numbers numbers;
-    private final EpochChain chain = new EpochChain();
+    private final EpochChain chain;
     private final byte[] clients;
     private final long bytesLength;
     private final Sha256 sha256;
@@ -69,7 +69,9 @@ public final class SnapshotHead
         this.clients = clients;
         this.bytesLength = bytesLength;
         this.sha256 = sha256;
-        this.chain.addFirst(chain, chainSize);
+        final EpochChain copy = new EpochChain();
+        copy.addFirst(chain, chainSize);
+        this.chain = TrimmedChains.fit(copy, SnapshotHeadCodec.CHAIN_COUNT_MAX);
     }
 
     /**
@@ -184,7 +186,7 @@ public final class SnapshotHead
     /**
      * Encodes the HistoryBase entry, after which a journal's history of the market continues from this snapshot. If the
      * deduplication table does not fit into the entry, it is omitted. Appends of earlier clients are then rejected as
-     * {@link Remembered#FORGOTTEN}, and never mistaken for new ones.
+     * {@link Remembered#FORGOTTEN}, and never mistaken for new ones. A chain that does not fit is trimmed to half of the entry.
      *
      * @param buffer    the destination, written from offset 0; must be expandable or large enough.
      * @param lengthMax the maximum length of an entry in bytes.
@@ -192,9 +194,12 @@ public final class SnapshotHead
      */
     public int encodeBase(final MutableDirectBuffer buffer, final int lengthMax)
     {
-        final byte[] fullHeader = SnapshotHeadCodec.encode(this).array();
+        final int capacity = SnapshotHeadCodec.chainCapacity(lengthMax - Entry.FRAME_BYTES_OFFSET);
+        final EpochChain fitted = chain.size() <= capacity ? chain : TrimmedChains.fit(chain, capacity / 2);
+        final byte[] fullHeader =
+            SnapshotHeadCodec.encode(new SnapshotHead(numbers, fitted, fitted.size(), clients, bytesLength, sha256)).array();
         final byte[] head = fullHeader.length <= lengthMax - Entry.FRAME_BYTES_OFFSET ? fullHeader : SnapshotHeadCodec.encode(
-            new SnapshotHead(numbers, chain, chain.size(), new byte[0], bytesLength, sha256)).array();
+            new SnapshotHead(numbers, fitted, fitted.size(), new byte[0], bytesLength, sha256)).array();
         final HistoryBaseEncoder encoder = new HistoryBaseEncoder()
             .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
             .marketId(numbers.marketId)

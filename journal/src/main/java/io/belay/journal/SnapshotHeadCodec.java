@@ -28,8 +28,9 @@ public final class SnapshotHeadCodec
     public static final int FIXED_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeadDecoder.BLOCK_LENGTH +
         SnapshotHeadDecoder.ChainDecoder.HEADER_SIZE;
 
+    static final int CHAIN_COUNT_MAX = 65_534;
+
     private static final int FORMAT_VERSION = 1;
-    private static final int CHAIN_COUNT_MAX = 65_534;
     private static final int CRC_OFFSET =
         MessageHeaderEncoder.ENCODED_LENGTH + SnapshotHeadEncoder.crc32cEncodingOffset();
 
@@ -63,6 +64,12 @@ public final class SnapshotHeadCodec
     public static int clientsOffset(final ByteBuffer fixed)
     {
         return clientsOffset(fixed.getShort(FIXED_LENGTH - Short.BYTES) & 0xFFFF);
+    }
+
+    /** Returns how many epochs fit into a header of a given length that has no deduplication table. */
+    static int chainCapacity(final int length)
+    {
+        return (length - clientsOffset(0)) / SnapshotHeadDecoder.ChainDecoder.sbeBlockLength();
     }
 
     private static int clientsOffset(final int chainSize)

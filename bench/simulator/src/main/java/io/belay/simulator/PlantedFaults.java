@@ -257,6 +257,9 @@ final class PlantedFaults
                 "        return shared < 0 ? 0 : Math.min(endOf(a, shared, lastA), endOf(b, " +
                 "b.indexOf(a.epoch(shared)), lastB));",
                 "        return shared < 0 ? 0 : Math.min(lastA, lastB);")),
+        fault("take-trimmed-epochs-for-another-history", "R7: a snapshot replaces a log that ends in trimmed epochs",
+            Scenario.RETURNS_AFTER_A_TRIM, 1,
+            edit("CommonPoint", "return newest >= 0 && later.hasTrimmed(", "return newest < -1 && later.hasTrimmed(")),
         fault("follow-an-older-epoch", "R8: a replica refuses epochs below its fence", Mix.TWO_WAY, 249,
             edit("OwnerValidator",
                 "if (epoch < market.fenceEpoch ||",

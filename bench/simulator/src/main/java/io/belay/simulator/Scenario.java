@@ -34,6 +34,10 @@ enum Scenario
     HANDED_TO_AN_EMPTY_DISK(SimScript::handToAnEmptyDisk),
     /** R6: a standby takes over at W=1; the old owner, unaware of this, is promoted by force; then both nodes run. */
     PROMOTED_BESIDE_A_SURVIVOR(SimScript::promoteBesideASurvivor),
+    /** R7: a replica with an uncommitted tail returns after the owner has trimmed that replica's last epoch. */
+    RETURNS_AFTER_A_TRIM(Mix.SNAPSHOTS, (script) -> script.trimming().returnWithAnUncommittedTail()),
+    /** R7: the same in a market that has had no frame since. */
+    RETURNS_AFTER_A_TRIM_WHILE_IDLE(Mix.SNAPSHOTS, (script) -> script.trimming().returnToAnIdleMarket()),
     /** R9: the standby acknowledges before the owner's disk does, and restarts with an empty disk. */
     EMPTIED_AFTER_ITS_ACK(SimScript::countAnEmptiedDisk),
     /** R9: the standby's disk loses acknowledged entries, and their ack arrives in the owner's next epoch. */

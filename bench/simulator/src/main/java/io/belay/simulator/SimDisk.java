@@ -104,6 +104,11 @@ final class SimDisk
             journal.loseUnsynced();
         }
 
+        if (journal.firstSequence() > 1)
+        {
+            SimSnapshots.trimEpochs(journal); // A MemoryJournal has replayed the deleted entries too.
+        }
+
         isFailing = false;
         journal.full(false);
 

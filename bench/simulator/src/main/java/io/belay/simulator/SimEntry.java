@@ -88,6 +88,12 @@ final class SimEntry
         return Entry.WAL_FRAME == templateId;
     }
 
+    /** Returns the epoch of the entry before an epoch start. */
+    long previousEpoch()
+    {
+        return new EpochStartDecoder().wrapAndApplyHeader(new UnsafeBuffer(bytes), 0, new MessageHeaderDecoder()).previousEpoch();
+    }
+
     boolean isEpochStart()
     {
         return Entry.EPOCH_START == templateId;

@@ -273,7 +273,7 @@ final class SimHistory
      */
     private void continueFromSnapshot(final SimMarket market, final Live live, final SimEntry base)
     {
-        final EpochChain chain = base.history().chain();
+        final EpochChain chain = market.untrimmed(base.history().chain());
         final List<SimEntry> covered = new ArrayList<>();
         for (int i = 0; i < chain.size(); i++)
         {

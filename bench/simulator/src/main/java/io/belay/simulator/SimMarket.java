@@ -1,8 +1,11 @@
 package io.belay.simulator;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 
+import io.belay.journal.EpochChain;
 import io.belay.replication.MarketDefinition;
 import io.belay.wire.Epoch;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -76,6 +79,26 @@ final class SimMarket
         epoch.put(entry);
 
         return entry;
+    }
+
+    /** Returns the epochs and positions of a chain, including the trimmed ones. Each epoch start names its predecessor. */
+    EpochChain untrimmed(final EpochChain chain)
+    {
+        final EpochChain whole = new EpochChain();
+        for (int i = 0; i < chain.size(); i++)
+        {
+            whole.addFrom(chain, i);
+            final Deque<SimEntry> starts = new ArrayDeque<>();
+            long number = chain.isTrimmed(i) ? epoch(chain.epoch(i + 1)).start().previousEpoch() : Epoch.NONE;
+            while (number > chain.epoch(i))
+            {
+                starts.push(epoch(number).start());
+                number = starts.peek().previousEpoch();
+            }
+            starts.forEach((start) -> whole.add(start.epoch, start.position, start.txid, 0, 0));
+        }
+
+        return whole;
     }
 
     void forgetDisk(final int disk)

@@ -80,6 +80,12 @@ final class SimScript
         return new SimShardScript(world);
     }
 
+    /** Returns the steps of the scenarios about trimmed epochs. */
+    SimTrimScript trimming()
+    {
+        return new SimTrimScript(world, this);
+    }
+
     void dieUnattended()
     {
         world.kill(alpha);
@@ -456,7 +462,7 @@ final class SimScript
     }
 
     /** Kills the owner while its journal has appends that no other node has received. */
-    private SimClient leaveUncommitted(final long clientId)
+    SimClient leaveUncommitted(final long clientId)
     {
         final SimClient client = addBusyClient(clientId);
         world.network().cut(SimWorld.ALPHA, SimWorld.BETA, true);
@@ -598,17 +604,17 @@ final class SimScript
         channel.lanes().forEach((lane) -> lane.isPaused = isPaused);
     }
 
-    private OwnerView view(final SimNode node)
+    OwnerView view(final SimNode node)
     {
         return node.owned.get(marketId);
     }
 
-    private boolean isLive(final SimNode node)
+    boolean isLive(final SimNode node)
     {
         return OwnerState.LIVE == view(node).state();
     }
 
-    private SimClient addReadyClient(final SimNode node)
+    SimClient addReadyClient(final SimNode node)
     {
         final SimClient client = world.addClient(node);
         world.pass(SimNode.HEARTBEAT_NS);
@@ -624,14 +630,14 @@ final class SimScript
         node.start();
     }
 
-    private void promote(final SimNode node, final boolean isForced)
+    void promote(final SimNode node, final boolean isForced)
     {
         final SimClient operator = addReadyClient(node);
         operator.command(Command.PROMOTE, market, node, isForced);
         settle();
     }
 
-    private void append(final SimNode node, final int count)
+    void append(final SimNode node, final int count)
     {
         final SimClient client = addReadyClient(node);
         for (int i = 0; i < count; i++)
@@ -643,7 +649,7 @@ final class SimScript
     }
 
     /** Heals the network and ends the sources of dead processes. */
-    private void endSources()
+    void endSources()
     {
         new SimNetworkFaults(world).stop();
     }
@@ -656,7 +662,7 @@ final class SimScript
         }
     }
 
-    private void settle()
+    void settle()
     {
         world.passChecked(60 * SimNode.HEARTBEAT_NS);
     }

@@ -2,6 +2,7 @@ package io.belay.simulator;
 
 import java.util.List;
 
+import io.belay.journal.EpochChain;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
@@ -105,6 +106,27 @@ final class SimSnapshots
         }
 
         journal.seal();
+        trimEpochs(journal);
+    }
+
+    static void trimEpochs(final MemoryJournal journal)
+    {
+        journal.markets().all().forEach((history) -> trim(history.chain(), journal.firstPosition(history.marketId())));
+    }
+
+    /** Trims as a real journal does, but keeps 3 epochs instead of 128, so that short runs have trimmed chains. */
+    private static void trim(final EpochChain chain, final long firstPosition)
+    {
+        int index = chain.newestEstablished() - 2;
+        while (index > 0 && chain.position(index) >= firstPosition)
+        {
+            index--;
+        }
+
+        if (index > 0)
+        {
+            chain.trimBefore(index);
+        }
     }
 
     private long firstNeededFrame(final MemoryJournal journal)

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -48,6 +49,8 @@ public final class CycleSealer implements AutoCloseable
     private final WriteCache cache;
     private final ClientsFile clientsFile = new ClientsFile();
     private final ClientsFileSchedule schedule;
+    private Consumer<Markets> beforeFile = (markets) -> {};
+    private Consumer<Markets> afterFile = (markets) -> {};
     private Path path;
     private SealingWalk walk;
     private CycleSummary pendingSummary;
@@ -78,6 +81,15 @@ public final class CycleSealer implements AutoCloseable
         this.schedule = schedule;
         this.disk = disk;
         this.listener = listener;
+    }
+
+    /** Sets what is done with the state of the markets before a file is read, and before its summary is built. */
+    public CycleSealer aroundEachFile(final Consumer<Markets> before, final Consumer<Markets> after)
+    {
+        beforeFile = before;
+        afterFile = after;
+
+        return this;
     }
 
     /** Returns whether the next file to seal is in the cache, from which it should be read before it is overwritten. */
@@ -151,6 +163,7 @@ public final class CycleSealer implements AutoCloseable
         {
             if (walk.step(bytes))
             {
+                afterFile.accept(walk.markets());
                 pendingSummary = walk.summary(clock.time());
                 isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength()) || isClientsRequested;
                 isClientsWritten = false;
@@ -192,6 +205,7 @@ public final class CycleSealer implements AutoCloseable
         }
 
         walk = SealingWalk.open(path, directBytes, cached, marketsBefore(cycles, index));
+        beforeFile.accept(walk.markets());
 
         return true;
     }

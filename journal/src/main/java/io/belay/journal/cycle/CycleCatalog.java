@@ -1,7 +1,9 @@
 package io.belay.journal.cycle;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -76,7 +78,21 @@ public final class CycleCatalog
     {
         return null == own || null == previous ? own : new CycleSummary(
             own.journalId(), own.cycle(), own.firstSequence(), own.lastSequence(), own.bytesLength(), own.sealedMs(),
-            own.sha256(), shared(own.markets(), previous.markets()), shared(own.epochs(), previous.epochs()));
+            own.sha256(), shared(own.markets(), previous.markets()), sharedEpochs(own.epochs(), previous.epochs()));
+    }
+
+    /** Like {@link #shared}, for a list in which a new or trimmed epoch moves all later elements. */
+    private static <T> List<T> sharedEpochs(final List<T> own, final List<T> previous)
+    {
+        if (own.equals(previous))
+        {
+            return previous;
+        }
+
+        final Map<T, T> known = new HashMap<>();
+        previous.forEach((epoch) -> known.put(epoch, epoch));
+
+        return own.stream().map((epoch) -> known.getOrDefault(epoch, epoch)).toList();
     }
 
     /** Returns a list equal to {@code own} that uses the objects of {@code previous} wherever they are equal. */

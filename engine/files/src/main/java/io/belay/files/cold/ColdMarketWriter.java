@@ -248,6 +248,11 @@ public final class ColdMarketWriter implements AutoCloseable
     public static boolean isInHistory(final MarketHistory node, final ObjectName name)
     {
         final EpochChain chain = node.chain();
+        if (chain.hasTrimmed(name.epoch(), name.last()))
+        {
+            return true;
+        }
+
         final int index = chain.indexOf(name.epoch());
 
         return index >= 0 && name.last() >= chain.position(index) &&

@@ -409,4 +409,19 @@ class ColdMarketWriterTest extends ColdRig
         write(live);
         assertRebuilt(live, 1);
     }
+
+    @Test
+    void shouldResumeAfterObjectsOfTrimmedEpochs() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
+        for (int i = 2; i <= 8; i++)
+        {
+            node.handOver(1).to(10L * i);
+        }
+        write(node);
+
+        node.history.chain().trimBefore(7);
+
+        assertEquals(80, resume(node).storedPosition());
+    }
 }

@@ -143,6 +143,11 @@ public final class SharedMarketStates
         public boolean isDiverged(final SnapshotHead head)
         {
             final EpochChain known = chain;
+            if (CommonPoint.isTrimmedPrefix(known, head.chain()) || CommonPoint.isTrimmedPrefix(head.chain(), known))
+            {
+                return false;
+            }
+
             final long position = head.numbers().position();
             final long common = CommonPoint.position(known, Long.MAX_VALUE, head.chain(), position);
 

@@ -208,7 +208,7 @@ public final class AckPublisher implements ReplicaOutput
             .committedTxid(market.committedTxid())
             .lastHlc(market.history.lastHlc());
 
-        return offerState(market.ownerNodeId, market.history.chain(), market.reportedFrom, market.reportedTo());
+        return offerState(market.ownerNodeId, market.history.chain(), market.reportedFrom(), market.reportedTo());
     }
 
     @Override

@@ -156,7 +156,7 @@ public final class ReplicaCore
         else if (null == market.promise || market.promise.admits(marketOpenRequest))
         {
             // An owner that is not admitted gets no response and repeats its request; a rejection would make it step down.
-            market.reportedFrom = isLocal ? 0 : CommonPoint.firstIndexToSend(market.history.chain(), marketOpenRequest.chain());
+            market.reportFrom(isLocal ? 0 : CommonPoint.firstIndexToSend(market.history.chain(), marketOpenRequest.chain()));
             market.isLossAccepted = Claim.FORCED == marketOpenRequest.claim() && !isLocal;
             follow(market, marketOpenRequest);
         }
@@ -219,6 +219,10 @@ public final class ReplicaCore
         {
             onMatched(market);
         }
+        else if (history.chain().isTrimmedAt(commonPosition))
+        {
+            onDiverged(market); // The epoch that the log would continue in is no longer known.
+        }
         else if (!market.maySupersedeAfter(commonPosition, commonTxid) && !acceptLoss(market, commonTxid))
         {
             onDiverged(market);
@@ -257,14 +261,15 @@ public final class ReplicaCore
         final ReplicaMarket market = markets.get(head.numbers().marketId());
         final MarketHistory history = market.history;
         final long position = head.numbers().position();
-        final long common =
+        final boolean isPrefix = market.isTrimmedPrefixOf(head);
+        final long common = isPrefix ? history.lastPosition() :
             CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
         if (position <= history.lastPosition() || sink.isFailed())
         {
             return;
         }
 
-        final long commonTxid = CommonPoint.firstTxidAfter(
+        final long commonTxid = isPrefix ? history.lastTxid() : CommonPoint.firstTxidAfter(
             history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
         if (head.isOfEntries() && commonTxid < head.numbers().txid())
         {

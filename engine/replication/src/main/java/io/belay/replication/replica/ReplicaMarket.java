@@ -1,14 +1,15 @@
 package io.belay.replication.replica;
 
+import java.util.function.Consumer;
+
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotHead;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
-
-import java.util.function.Consumer;
 
 /**
  * A replica's state for one market: the session with the owner, the fence, the durable position and the pending responses.
@@ -32,7 +33,8 @@ public final class ReplicaMarket
     public long session;
     public long sessionEpoch = Epoch.NONE;
     public int ownerNodeId;
-    int reportedFrom;
+    /** The first epoch in a status message. An index would become invalid when the chain is trimmed or replaced. */
+    private long firstReportedEpoch;
     /** Whether an operator has accepted that this replica discards the entries that the session's owner lacks. */
     boolean isLossAccepted;
     /** The promise behind the owner's read lease, or null if the market never has one. */
@@ -182,10 +184,35 @@ public final class ReplicaMarket
         return i < chain.size() && position >= chain.position(i);
     }
 
+    /**
+     * Returns whether a head may replace this replica's log, although it has trimmed the epochs in which that log ends. A head
+     * without application data relies on the local frames, so all of those must be committed.
+     */
+    boolean isTrimmedPrefixOf(final SnapshotHead head)
+    {
+        final long committed = Math.max(confirmedCommittedTxid, history.committedTxid());
+
+        return CommonPoint.isTrimmedPrefix(history.chain(), head.chain()) && committed <= head.numbers().txid() &&
+            (!head.isOfEntries() || committed == history.lastTxid());
+    }
+
+    void reportFrom(final int index)
+    {
+        firstReportedEpoch = 0 == index ? Epoch.NONE : history.chain().epoch(index);
+    }
+
+    /** Returns the index of the first epoch in a status message. */
+    int reportedFrom()
+    {
+        final int index = Epoch.NONE == firstReportedEpoch ? 0 : history.chain().indexOf(firstReportedEpoch);
+
+        return index < 0 ? history.chain().firstStated() : index;
+    }
+
     /** Returns the index after the last epoch that fits into one status message. */
     int reportedTo()
     {
-        return Math.min(history.chain().size(), reportedFrom + EpochChain.STATED_COUNT_MAX);
+        return Math.min(history.chain().size(), reportedFrom() + EpochChain.STATED_COUNT_MAX);
     }
 
     /**
