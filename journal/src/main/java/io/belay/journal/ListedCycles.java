@@ -64,7 +64,7 @@ public record ListedCycles(JournalFiles files, CycleCatalog catalog) implements 
         {
             final List<Path> paths = files.paths();
 
-            return !paths.isEmpty() && CycleName.parse(paths.get(paths.size() - 1), CycleName.SUFFIX) > cycle;
+            return !paths.isEmpty() && CycleName.isBefore(cycle, CycleName.parse(paths.get(paths.size() - 1), CycleName.SUFFIX));
         }
         catch (final IOException ex)
         {

@@ -98,6 +98,12 @@ final class QueueCycleWriter implements CycleWriter
         final int formatVersion, final int nextCycle, final long firstSequence, final long synced, final long createdMs)
         throws IOException
     {
+        if (nextCycle < 0)
+        {
+            throw new IOException("Chronicle Queue cannot write " + CycleName.of(nextCycle) + " or later files; use the write " +
+                "mode DIRECT");
+        }
+
         if (!preparer.take(directory.resolve(CycleName.of(nextCycle) + CycleName.PRECREATED_SUFFIX)))
         {
             return false;

@@ -133,7 +133,7 @@ public final class Retention
 
         final long dueBytes = dueBytes(cycles, null == ages ? 0 : ages.tooOldUpTo(cycles));
         final Cycle oldest = cycles.get(0);
-        if (0 == dueBytes || catalog.clientsCycle() <= oldest.cycle() ||
+        if (0 == dueBytes || !CycleName.isBefore(oldest.cycle(), catalog.clientsCycle()) ||
             isRetainedByHolder(oldest.summary().lastSequence(), dueBytes))
         {
             return false;

@@ -172,7 +172,7 @@ public final class CycleCatalog
     {
         for (final Cycle candidate : cycles)
         {
-            if (candidate.cycle() > cycle)
+            if (CycleName.isBefore(cycle, candidate.cycle()))
             {
                 return candidate;
             }

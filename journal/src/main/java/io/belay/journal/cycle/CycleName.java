@@ -31,7 +31,7 @@ public enum CycleName implements RollCycle
     private static final String FORMAT = "yyyyMMdd-HHmmss'B'";
     private static final int NAME_LENGTH = "20260101-000000B".length();
     private static final int LENGTH_MS = 1_000;
-    /** The highest cycle number taken from the clock. Leaves about four million numbers for later cycles. */
+    /** The highest cycle number taken from the clock. Chronicle Queue supports about four million more. */
     private static final int SECONDS_MAX = Integer.MAX_VALUE - (1 << 22);
     private static final int INDEX_COUNT = 8 << 10;
     private static final int INDEX_SPACING = 64;
@@ -89,13 +89,25 @@ public enum CycleName implements RollCycle
 
     public static long timeMs(final int cycle)
     {
-        return (long)cycle * LENGTH_MS;
+        return Integer.toUnsignedLong(cycle) * LENGTH_MS;
     }
 
-    /** Returns the number of the next cycle. Numbers are ints, which run out of seconds in 2038; they then increase by one. */
+    /** Compares cycle numbers, which are unsigned. The value -1 means no cycle, and precedes all numbers. */
+    public static boolean isBefore(final int cycle, final int other)
+    {
+        return Integer.compareUnsigned(cycle + 1, other + 1) < 0;
+    }
+
+    /** Returns the number of the next cycle. From December 2037, numbers no longer follow the clock, and increase by one. */
     public static int next(final int cycle, final long nowMs)
     {
-        return (int)Math.max(cycle + 1L, Math.min(nowMs / LENGTH_MS, SECONDS_MAX));
+        if (-1 == cycle + 1)
+        {
+            throw new IllegalStateException("the journal has used its last file name, " + of(cycle) +
+                "; replace this node's journal from the other replica");
+        }
+
+        return (int)Math.max(Integer.toUnsignedLong(cycle + 1), Math.min(nowMs / LENGTH_MS, SECONDS_MAX));
     }
 
     @Override

@@ -38,7 +38,7 @@ public record JournalPaths(Path directory)
             {
                 try (Stream<Path> paths = Files.list(searched))
                 {
-                    paths.filter((path) -> CycleName.parse(path, CycleName.SUFFIX) >= 0)
+                    paths.filter((path) -> CycleName.parse(path, CycleName.SUFFIX) != -1)
                         .forEach((path) -> byName.put(String.valueOf(path.getFileName()), path));
                 }
                 catch (final NoSuchFileException ignore)

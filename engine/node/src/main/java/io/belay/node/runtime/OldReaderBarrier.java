@@ -38,8 +38,8 @@ final class OldReaderBarrier implements Agent
     private final NanoClock clock;
     private final NodeErrors errors;
     private final AtomicReference<Request> request = new AtomicReference<>(Request.ABSENT);
-    private int newestChecked = NONE;
-    private int newestWithBatches = NONE;
+    private long newestChecked = NONE;
+    private long newestWithBatches = NONE;
     private long checkedNs;
     private boolean isRejecting;
     private boolean hadBatches;
@@ -102,7 +102,7 @@ final class OldReaderBarrier implements Agent
             final boolean isRequested = Request.ABSENT != request.get();
             final List<Cycle> all = cycles.get();
             final boolean hasBatches = hasBatches(all);
-            final boolean isNewestUnknown = !all.isEmpty() && newestChecked < all.get(all.size() - 1).cycle();
+            final boolean isNewestUnknown = !all.isEmpty() && newestChecked < numberOf(all.get(all.size() - 1));
             final boolean mustReject = isRequested || hasBatches || (isRejecting && isNewestUnknown);
             if (mustReject != isRejecting || hasFailed)
             {
@@ -147,8 +147,8 @@ final class OldReaderBarrier implements Agent
             return false;
         }
 
-        int checked = all.get(all.size() - 1).cycle();
-        for (int i = all.size() - 1; i >= 0 && all.get(i).cycle() > Math.max(newestChecked, newestWithBatches); i--)
+        long checked = numberOf(all.get(all.size() - 1));
+        for (int i = all.size() - 1; i >= 0 && numberOf(all.get(i)) > Math.max(newestChecked, newestWithBatches); i--)
         {
             try (CycleFile file = CycleFile.open(all.get(i).path()))
             {
@@ -157,18 +157,23 @@ final class OldReaderBarrier implements Agent
                     checked--; // The header may not be written yet.
                 }
 
-                newestWithBatches = file.formatVersion() > CycleFile.FORMAT_VERSION ? all.get(i).cycle() : newestWithBatches;
+                newestWithBatches = file.formatVersion() > CycleFile.FORMAT_VERSION ? numberOf(all.get(i)) : newestWithBatches;
             }
         }
 
         newestChecked = checked;
 
-        return newestWithBatches >= all.get(0).cycle();
+        return newestWithBatches >= numberOf(all.get(0));
     }
 
     @Override
     public String roleName()
     {
         return "old-reader-barrier";
+    }
+
+    private static long numberOf(final Cycle cycle)
+    {
+        return Integer.toUnsignedLong(cycle.cycle());
     }
 }
