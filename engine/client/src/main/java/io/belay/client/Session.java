@@ -1,5 +1,7 @@
 package io.belay.client;
 
+import java.util.function.BooleanSupplier;
+
 import io.belay.sbe.client.AppendEncoder;
 import io.belay.sbe.client.CommandAnswerDecoder;
 import io.belay.sbe.client.HeldDecoder;
@@ -9,12 +11,11 @@ import io.belay.transport.NodeConnection;
 import io.belay.transport.TransportException;
 import io.belay.wire.Features;
 import io.belay.wire.MarketId;
+import io.belay.wire.internal.RefusalCounts;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
-
-import java.util.function.BooleanSupplier;
 
 /**
  * A client's session with one node, over a request stream and a response stream. Not thread-safe.
@@ -250,7 +251,7 @@ final class Session implements ResponseAdapter.Listener
      */
     long refusalsSeen(final Market market)
     {
-        return isInOrder ? refusals.get(market.id()) : ANY_ORDER;
+        return isInOrder ? RefusalCounts.encode(refusals.get(market.id())) : ANY_ORDER;
     }
 
     /** Returns the node's response code for opening the session, or null if it has not responded. */

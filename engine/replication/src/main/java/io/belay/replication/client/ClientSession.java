@@ -3,6 +3,7 @@ package io.belay.replication.client;
 import io.belay.journal.ClientWindows;
 import io.belay.sbe.client.AppendDecoder;
 import io.belay.transport.OutboundStream;
+import io.belay.wire.internal.RefusalCounts;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
@@ -105,7 +106,7 @@ public final class ClientSession
     /** Returns whether the client had seen all its refusals when it sent an append, or does not require ordering. */
     boolean isInOrder(final long marketId, final long refusalsSeen)
     {
-        return ANY_ORDER == refusalsSeen || refusalsSeen == refusals.get(marketId);
+        return ANY_ORDER == refusalsSeen || refusalsSeen == RefusalCounts.encode(refusals.get(marketId));
     }
 
     /** Returns the client's incarnation in a market, 0 if none has been assigned yet, or {@link #NOT_OPENED}. */
