@@ -21,6 +21,7 @@ import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import org.agrona.concurrent.errors.ErrorConsumer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 
 /**
@@ -685,18 +686,34 @@ public record NodeStatus(
         return read(directory, false);
     }
 
+    private static Map<String, ObservedError> readErrors(final NodeMarkFile mark)
+    {
+        final Map<String, ObservedError> errors = new LinkedHashMap<>();
+        final ErrorConsumer collector = (count, firstMs, lastMs, text) ->
+        {
+            final ObservedError error = new ObservedError(count, firstMs, lastMs, text);
+            errors.merge(error.isNotice() + error.firstLine(), error, ObservedError::merge);
+        };
+        try
+        {
+            ErrorLogReader.read(mark.errors(), collector);
+        }
+        catch (final IndexOutOfBoundsException ex)
+        {
+            errors.clear(); // The node has emptied its full log meanwhile.
+            ErrorLogReader.read(mark.errors(), collector);
+        }
+
+        return errors;
+    }
+
     private static NodeStatus read(final Path directory, final boolean mayReadJournal)
     {
         JdkAccess.requireBuffers();
         try (NodeMarkFile mark = NodeMarkFile.open(directory))
         {
             final NodeCounterValues counters = NodeCounterValues.of(mark);
-            final Map<String, ObservedError> errors = new LinkedHashMap<>();
-            ErrorLogReader.read(mark.errors(), (count, firstMs, lastMs, text) ->
-            {
-                final ObservedError error = new ObservedError(count, firstMs, lastMs, text);
-                errors.merge(error.isNotice() + error.firstLine(), error, ObservedError::merge);
-            });
+            final Map<String, ObservedError> errors = readErrors(mark);
 
             final long livePid = livePid(directory);
             final boolean isProcessAlive = livePid >= 0;

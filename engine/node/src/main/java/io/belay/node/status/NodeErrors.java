@@ -21,13 +21,17 @@ public final class NodeErrors implements ClearableErrorHandler
 {
     private static final int PRINTED_MAX = 256;
 
-    private final DistinctErrorLog log;
+    private final AtomicBuffer buffer;
+    private final EpochClock clock;
     private final PrintStream out;
     private final Set<String> printed = new HashSet<>();
     private final AtomicLong count = new AtomicLong();
+    private DistinctErrorLog log;
 
     public NodeErrors(final AtomicBuffer buffer, final EpochClock clock, final PrintStream out)
     {
+        this.buffer = buffer;
+        this.clock = clock;
         log = new DistinctErrorLog(buffer, clock);
         this.out = out;
     }
@@ -50,7 +54,19 @@ public final class NodeErrors implements ClearableErrorHandler
             }
         }
 
-        log.record(error); // Last, because the log is a mapped file, whose failure may be the very error.
+        record(error); // Last, because the log is a mapped file, whose failure may be the very error.
+    }
+
+    /** Empties the log when it is full, because the status must show new errors rather than the first ones. */
+    private synchronized void record(final Throwable error)
+    {
+        if (!log.record(error))
+        {
+            buffer.putIntVolatile(DistinctErrorLog.LENGTH_OFFSET, 0);
+            buffer.setMemory(0, buffer.capacity(), (byte)0);
+            log = new DistinctErrorLog(buffer, clock);
+            log.record(error);
+        }
     }
 
     /** Logs that an error condition has ended. If the error recurs, it is printed again. */

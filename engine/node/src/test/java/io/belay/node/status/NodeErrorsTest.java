@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.errors.ErrorLogReader;
 import org.junit.jupiter.api.Test;
 
 class NodeErrorsTest
@@ -55,5 +56,22 @@ class NodeErrorsTest
         assertEquals(2, lines("the standby is silent"));
         assertEquals(1, lines("the standby is heard now"));
         assertEquals(2, errors.count(), "the end of a problem is not an error");
+    }
+
+    @Test
+    void shouldRecordEachNewErrorAlthoughTheLogFillsUp()
+    {
+        final UnsafeBuffer log = new UnsafeBuffer(new byte[64 << 10]);
+        final NodeErrors few = new NodeErrors(log, SystemEpochClock.INSTANCE, new PrintStream(out, true, StandardCharsets.UTF_8));
+        for (int i = 0; i < 100; i++)
+        {
+            final String message = "error " + i + ".".repeat(1_000);
+            final StringBuilder recorded = new StringBuilder();
+
+            few.onError(new IllegalStateException(message));
+
+            ErrorLogReader.read(log, (count, firstMs, lastMs, text) -> recorded.append(text));
+            assertTrue(recorded.indexOf(message) >= 0, "error " + i);
+        }
     }
 }
