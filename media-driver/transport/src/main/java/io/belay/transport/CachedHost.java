@@ -39,7 +39,7 @@ final class CachedHost
     {
         this.name = name;
         this.resolver = resolver;
-        isNumeric = ADDRESS.matcher(name).matches();
+        isNumeric = isAddress(name);
         if (isNumeric)
         {
             lookUp();
@@ -75,6 +75,11 @@ final class CachedHost
         }
 
         return address;
+    }
+
+    static boolean isAddress(final String name)
+    {
+        return ADDRESS.matcher(name).matches();
     }
 
     private void startLookup()

@@ -41,6 +41,11 @@ public final class CachingNameResolver implements NameResolverAgent
     @Override
     public InetAddress resolve(final String name, final String uriParamName, final boolean isReResolution)
     {
+        if (CachedHost.isAddress(name))
+        {
+            return new CachedHost(name, resolver).find(0, 0); // Not cached, because each new client may have another address.
+        }
+
         return hosts.computeIfAbsent(name, (host) -> new CachedHost(host, resolver)).find(LOOKUP_TIMEOUT_NS, 0);
     }
 

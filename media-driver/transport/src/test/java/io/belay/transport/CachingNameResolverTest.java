@@ -1,6 +1,7 @@
 package io.belay.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -95,5 +96,12 @@ class CachingNameResolverTest
         }
 
         return "stream";
+    }
+
+    @Test
+    void shouldNotRetainTheAddressesOfClients()
+    {
+        assertEquals("10.0.0.7", find("10.0.0.7"));
+        assertNotSame(names.resolve("10.0.0.7", "endpoint", false), names.resolve("10.0.0.7", "endpoint", false));
     }
 }
