@@ -101,6 +101,15 @@ public final class DatagramEncryptor
         return datagram.clear().limit(length + Datagram.OVERHEAD);
     }
 
+    /** Lets a test begin near the limits of the counters. */
+    void skipTo(final long newSessionId, final long newCount, final long newSessionBytes)
+    {
+        rekey();
+        sessionId = newSessionId;
+        count = newCount;
+        sessionBytes = newSessionBytes;
+    }
+
     private void rekey()
     {
         sessionId++;

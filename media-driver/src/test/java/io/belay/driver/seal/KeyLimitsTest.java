@@ -3,6 +3,7 @@ package io.belay.driver.seal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits of a key, and what a client with a valid secret cannot do to other senders. */
 class KeyLimitsTest
@@ -179,5 +183,62 @@ class KeyLimitsTest
         assertEquals(Refusal.FOREIGN, open(socket, next(newEncryptor(), NODE)), "unknown senders must wait");
         sendersMs += TimeUnit.HOURS.toMillis(1);
         next(4 * DATAGRAMS_PER_KEY).forEach((datagram) -> assertNull(open(socket, datagram)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {Integer.MAX_VALUE, 1L << 32, Long.MAX_VALUE - 8})
+    void shouldRotateAtTheRealVolumeAndRejectReplaysAtHighSequences(final long sequence)
+    {
+        final DatagramEncryptor old = new DatagramEncryptor(() -> KEYRING, () -> sendersMs);
+        old.skipTo(Long.MAX_VALUE, sequence - 4, DatagramEncryptor.KEY_BYTES_MAX - 2 * (FRAME_BYTES + Datagram.OVERHEAD));
+        final List<byte[]> sent = Stream.generate(() -> next(old, NODE)).limit(8).toList();
+
+        List.of(0, 7, 1, 6, 2, 5, 3, 4).forEach((i) -> assertNull(open(socket, sent.get(i))));
+
+        sent.forEach((datagram) -> assertEquals(Refusal.REPEATED, open(socket, datagram)));
+        assertEquals(Long.MAX_VALUE, lifeOf(sent.get(1)));
+        assertEquals(Long.MIN_VALUE, lifeOf(sent.get(2)));
+    }
+
+    @Test
+    void shouldNotRepeatTheKeyStreamWhenTheLowHalfOfTheSequenceRepeats()
+    {
+        datagramEncryptor.skipTo(1, 0, 0);
+        final byte[] first = next(datagramEncryptor, NODE);
+        datagramEncryptor.skipTo(1, 1L << 32, 0);
+        final byte[] later = next(datagramEncryptor, NODE);
+
+        assertFalse(Arrays.equals(first, Datagram.HEADER_LENGTH, FRAME_BYTES, later, Datagram.HEADER_LENGTH, FRAME_BYTES));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 1L << 32})
+    void shouldCheckTheSendTimeWhenItsSecondsWrapAround(final long second)
+    {
+        final DatagramDecryptor.Socket later =
+            new DatagramDecryptor(() -> KEYRING, () -> 1000 * second, () -> 0, refusals::add).newSocket();
+
+        sendersMs = 1000 * (second - DatagramDecryptor.SKEW_SECONDS_MAX - 1);
+        assertEquals(Refusal.STALE, open(later, next(datagramEncryptor, NODE)));
+        sendersMs += 1000;
+        assertNull(open(later, next(datagramEncryptor, NODE)));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepTheReplayWindowOfAnActiveSenderWhileOthersOverflowAllTables()
+    {
+        final byte[] first = next(datagramEncryptor, NODE);
+        assertNull(open(socket, first));
+        final DatagramEncryptor restarting = newEncryptor();
+        for (long i = 0; i <= 3 * KnownSenders.SESSIONS_MAX; i++)
+        {
+            restarting.skipTo(2 * i, 0, 0);
+            assertNull(open(socket, next(restarting, RISK)));
+        }
+
+        assertEquals(1 + KnownSenders.SESSIONS_MAX, datagramDecryptor.senderCount());
+        assertEquals(Refusal.REPEATED, open(socket, first));
+        assertNull(open(socket, next(datagramEncryptor, NODE)));
     }
 }
