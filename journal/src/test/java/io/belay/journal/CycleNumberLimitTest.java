@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 
 import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.JournalPaths;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,15 +22,13 @@ class CycleNumberLimitTest
     }
 
     @Test
-    void shouldWriteReadSealDeleteAndRecoverBeyondTheHighestInt(@TempDir final Path directory) throws IOException
+    void shouldWriteReadSealDeleteAndRecoverBeyondTheHighestInt(@TempDir final Path directory) throws Exception
     {
         final Journals journals = new Journals(WriteMode.DIRECT);
-        journals.open(directory).close();
-        // A crash during a roll leaves a file without a header, and numbering continues after it.
-        Files.delete(new JournalPaths(directory).cleanStop());
-        Files.createFile(CycleName.file(directory, Integer.MAX_VALUE - 2));
         try (ChronicleJournal journal = journals.open(directory))
         {
+            final Object writer = field(journal, "writer").get(journal);
+            field(writer, "cycle").setInt(writer, Integer.MAX_VALUE - 1); // Instead of writing four million files.
             Journals.append(journal, new Frames(), 3_000, 800);
             journal.sync();
             Journals.runHousekeeping(journal);
@@ -49,5 +45,13 @@ class CycleNumberLimitTest
             assertEquals(3_000, journal.durableSequence());
             assertTrue(journal.cycles().get(0).cycle() < 0);
         }
+    }
+
+    private static Field field(final Object owner, final String name) throws NoSuchFieldException
+    {
+        final Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+
+        return field;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 import org.agrona.concurrent.SystemEpochClock;
@@ -61,7 +62,7 @@ class NodeErrorsTest
     @Test
     void shouldRecordEachNewErrorAlthoughTheLogFillsUp()
     {
-        final UnsafeBuffer log = new UnsafeBuffer(new byte[64 << 10]);
+        final UnsafeBuffer log = new UnsafeBuffer(ByteBuffer.allocateDirect(64 << 10));
         final NodeErrors few = new NodeErrors(log, SystemEpochClock.INSTANCE, new PrintStream(out, true, StandardCharsets.UTF_8));
         for (int i = 0; i < 100; i++)
         {

@@ -38,7 +38,7 @@ public final class ClientSession
     private final MutableInteger totalInFlight;
     final UnsentOutcomes unsentOutcomes = new UnsentOutcomes();
     private final Long2LongCounterMap inFlight = new Long2LongCounterMap(0);
-    private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
+    final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private final Long2LongHashMap incarnations = new Long2LongHashMap(NOT_OPENED);
     private final LongHashSet fencedMarkets = new LongHashSet();
     private final LongHashSet usedByOthers = new LongHashSet();
