@@ -56,7 +56,7 @@ class EpochTrimmingTest
 
             final long found = CommonPoint.position(a, end(a), b, end(b));
 
-            assertTrue(a.isTrimmedAt(common) || b.isTrimmedAt(common) ? found < common : found == common, "round " + i);
+            assertTrue((a.isTrimmedAt(common) || b.isTrimmedAt(common)) ? found < common : found == common, "round " + i);
             assertEquals(found, CommonPoint.position(b, end(b), a, end(a)));
             assertEquals(ORIGIN, CommonPoint.origin(b));
         }

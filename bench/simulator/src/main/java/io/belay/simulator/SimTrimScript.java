@@ -6,7 +6,6 @@ import io.belay.journal.EpochChain;
 final class SimTrimScript
 {
     private static final int RESTART_COUNT = 6;
-    private static final int RETIREMENT_COUNT = 30;
 
     private final SimWorld world;
     private final SimScript script;
@@ -34,12 +33,12 @@ final class SimTrimScript
         returnAfterRetention(false);
     }
 
-    /** The old owner has every frame, and lacks only control entries. */
+    /** The old owner lacks only control entries, and has frames that were never committed. */
     void returnToAnIdleMarket()
     {
         restart(alpha, 2, 1);
         restart(alpha, 2, 0);
-        world.kill(alpha);
+        script.leaveUncommitted(0);
         script.promote(beta, false);
         restart(beta, RESTART_COUNT, 0);
         returnAfterRetention(true);
@@ -68,11 +67,9 @@ final class SimTrimScript
     private void returnAfterRetention(final boolean isIdle)
     {
         storeSnapshot();
-        for (int i = 0; i < RETIREMENT_COUNT; i++)
-        {
-            beta.snapshots().retire();
-            world.passChecked(SimNode.REPLICA_TIMEOUT_NS);
-        }
+        world.refreshDurable();
+        beta.disk.journal().retireBefore(beta.disk.journal().durableSequence());
+        beta.snapshots().retire();
         final EpochChain absent = chainOf(alpha);
         Property.ALIVE.check(chainOf(beta).isTrimmedAt(absent.position(absent.size() - 1)), () -> "the epoch was not trimmed");
 

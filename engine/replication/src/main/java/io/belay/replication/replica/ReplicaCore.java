@@ -261,15 +261,16 @@ public final class ReplicaCore
         final ReplicaMarket market = markets.get(head.numbers().marketId());
         final MarketHistory history = market.history;
         final long position = head.numbers().position();
-        final boolean isPrefix = market.isTrimmedPrefixOf(head);
-        final long common = isPrefix ? history.lastPosition() :
+        // The end of a trimmed epoch is unknown, so only its start is taken as common. The head covers what was committed in it.
+        final int trimmed = market.lastEpochTrimmedIn(head, sink.journalId());
+        final long common = trimmed >= 0 ? history.chain().position(trimmed) :
             CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
         if (position <= history.lastPosition() || sink.isFailed())
         {
             return;
         }
 
-        final long commonTxid = isPrefix ? history.lastTxid() : CommonPoint.firstTxidAfter(
+        final long commonTxid = trimmed >= 0 ? history.chain().firstTxid(trimmed) - 1 : CommonPoint.firstTxidAfter(
             history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
         if (head.isOfEntries() && commonTxid < head.numbers().txid())
         {
@@ -277,7 +278,7 @@ public final class ReplicaCore
                 " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
                 null));
         }
-        else if (common < history.lastPosition() && !market.maySupersedeAfter(common, commonTxid))
+        else if (trimmed < 0 && common < history.lastPosition() && !market.maySupersedeAfter(common, commonTxid))
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot is ignored because its " +
                 "history has diverged from the local journal; back up both journals before you empty either", null));

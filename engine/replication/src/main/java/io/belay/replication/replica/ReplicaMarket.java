@@ -185,15 +185,18 @@ public final class ReplicaMarket
     }
 
     /**
-     * Returns whether a head may replace this replica's log, although it has trimmed the epochs in which that log ends. A head
-     * without application data relies on the local frames, so all of those must be committed.
+     * Returns the index of the newest established epoch if a head has trimmed that epoch and continues its history, or else -1.
+     * A log that ends with this journal running degraded never qualifies, because no other node can have continued it.
      */
-    boolean isTrimmedPrefixOf(final SnapshotHead head)
+    int lastEpochTrimmedIn(final SnapshotHead head, final long journalId)
     {
-        final long committed = Math.max(confirmedCommittedTxid, history.committedTxid());
+        final EpochChain chain = history.chain();
+        final int last = chain.size() - 1;
+        final boolean isContinued = CommonPoint.isTrimmedPrefix(chain, head.chain()) &&
+            (1 != chain.w(last) || journalId != chain.ownerJournalId(last)) &&
+            Math.max(confirmedCommittedTxid, history.committedTxid()) <= head.numbers().txid();
 
-        return CommonPoint.isTrimmedPrefix(history.chain(), head.chain()) && committed <= head.numbers().txid() &&
-            (!head.isOfEntries() || committed == history.lastTxid());
+        return isContinued ? chain.newestEstablished() : -1;
     }
 
     void reportFrom(final int index)
