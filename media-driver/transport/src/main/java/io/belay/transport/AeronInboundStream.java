@@ -196,7 +196,7 @@ final class AeronInboundStream implements InboundStream
                     return ControlledFragmentHandler.Action.ABORT;
                 }
             }
-            sourceId = events.report(known);
+            sourceId = events.onFragment(known);
         }
         catch (final RuntimeException | Error ex)
         {

@@ -29,8 +29,9 @@ final class SourceEvents
     static final class KnownImage
     {
         private final Image image;
-        private final Source source;
         private final PublicationLifetime lifetime;
+        private Source source;
+        private boolean hasDelivered;
         private boolean hasSuccessor;
 
         private KnownImage(final Image image, final Source source)
@@ -87,7 +88,32 @@ final class SourceEvents
      * Returns the id of an image's source, after reporting it as available if necessary. A source that has lost one of two images
      * is thus reported again before its next message.
      */
-    int report(final KnownImage image)
+    int onFragment(final KnownImage image)
+    {
+        if (!image.hasDelivered)
+        {
+            separateFromUnfinished(image);
+            image.hasDelivered = true;
+        }
+
+        return report(image);
+    }
+
+    /** A sender with a spy goes on without a silent receiver, which may therefore lack the end of the previous publication. */
+    private void separateFromUnfinished(final KnownImage image)
+    {
+        for (final KnownImage other : known)
+        {
+            if (other.source == image.source && precedes(other, image.image) && !other.isReplaced())
+            {
+                other.hasSuccessor = false;
+                final int sessionId = image.image.sessionId();
+                image.source = new Source(other.source.id == sessionId ? other.image.sessionId() : sessionId);
+            }
+        }
+    }
+
+    private int report(final KnownImage image)
     {
         final Source source = image.source;
         if (!source.isReported)

@@ -92,6 +92,17 @@ class PublicationLifetimeTest
     }
 
     @Test
+    void shouldReportANewSourceWhenTheEndOfThePreviousPublicationIsMissing()
+    {
+        final Receiver receiver = new Receiver(IPC);
+        final int sessionId = nearEnd(IPC, TERM_BYTES).sourceId();
+
+        send(streams.outbound(PublicationLifetime.nextChannel(IPC, sessionId), 1), 1, LENGTH, receiver);
+
+        assertEquals(Set.of(SessionIds.next(sessionId)), receiver.sourceIds);
+    }
+
+    @Test
     void shouldEndTheSourceAndBothPublicationsWhenClosedWhileTheyOverlap()
     {
         final Receiver receiver = new Receiver(IPC);
