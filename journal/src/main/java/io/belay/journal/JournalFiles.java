@@ -15,7 +15,6 @@ import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
-import io.belay.journal.cycle.SummaryFile;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
 
@@ -71,6 +70,7 @@ public final class JournalFiles
 
     private final Path directory;
     private final CycleCatalog catalog = new CycleCatalog();
+    private final SummaryCache summaries = new SummaryCache();
 
     private JournalFiles(final Path directory)
     {
@@ -191,10 +191,11 @@ public final class JournalFiles
         }
         while (!current.equals(listed)); // Repeat until the listing is stable: a concurrent recovery may have moved a file.
 
-        catalog.replaceAll(found);
+        summaries.retainAll(current);
+        catalog.replaceShared(found);
     }
 
-    private static List<Cycle> read(final List<Path> listed) throws IOException
+    private List<Cycle> read(final List<Path> listed) throws IOException
     {
         final List<Cycle> found = new ArrayList<>();
         for (final Path path : listed)
@@ -204,8 +205,7 @@ public final class JournalFiles
                 if (CycleDefect.NONE == file.defect())
                 {
                     final CycleSummary previous = found.isEmpty() ? null : found.get(found.size() - 1).summary();
-                    found.add(new Cycle(
-                        path, file.cycle(), file.firstSequence(), CycleCatalog.share(SummaryFile.read(path), previous)));
+                    found.add(new Cycle(path, file.cycle(), file.firstSequence(), summaries.read(path, previous)));
                 }
             }
             catch (final NoSuchFileException ignore)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -718,5 +719,19 @@ class SealingTest
         assertEquals(List.of("roll true", "sync ", "roll false", "sync ", "sealed 1", "sealed "),
             events.stream().map(line -> line.startsWith("sealed 1") ? "sealed 1" :
                 line.replaceAll("(sync|sealed) \\d+", "$1 ")).toList(), () -> "" + events);
+    }
+
+    @Test
+    void shouldReadASummaryAgainOnlyIfItsFileHasChanged() throws Exception
+    {
+        final Path first = firstSealedFile();
+        final JournalFiles files = JournalFiles.open(directory);
+        final CycleSummary second = files.cycles().get(1).summary();
+        Files.write(CycleName.summary(first), new byte[1]);
+
+        files.refresh();
+
+        assertNull(files.cycles().get(0).summary());
+        assertSame(second, files.cycles().get(1).summary());
     }
 }

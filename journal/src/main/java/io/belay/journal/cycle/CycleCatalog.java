@@ -60,6 +60,12 @@ public final class CycleCatalog
         publish(next);
     }
 
+    /** Like {@link #replaceAll}, for summaries that already {@link #share} their objects. */
+    public synchronized void replaceShared(final List<Cycle> all)
+    {
+        publish(all.toArray(new Cycle[0]));
+    }
+
     private static void shareWithPrevious(final Cycle[] cycles, final int index)
     {
         if (index > 0 && null != cycles[index].summary())
