@@ -464,7 +464,11 @@ final class SimScript
     /** Kills the owner while its journal has appends that no other node has received. */
     SimClient leaveUncommitted(final long clientId)
     {
-        final SimClient client = addBusyClient(clientId);
+        return leaveUncommitted(addBusyClient(clientId));
+    }
+
+    SimClient leaveUncommitted(final SimClient client)
+    {
         world.network().cut(SimWorld.ALPHA, SimWorld.BETA, true);
         client.append(marketId);
         client.append(marketId);

@@ -1,11 +1,13 @@
 package io.belay.simulator;
 
 import io.belay.journal.EpochChain;
+import io.belay.journal.MarketHistory;
 
 /** The steps of the scenarios in which a replica returns after the owner has trimmed the epoch in which that replica ends. */
 final class SimTrimScript
 {
     private static final int RESTART_COUNT = 6;
+    private static final int ROUNDS_MAX = 100_000;
 
     private final SimWorld world;
     private final SimScript script;
@@ -37,8 +39,12 @@ final class SimTrimScript
     void returnToAnIdleMarket()
     {
         restart(alpha, 2, 1);
-        restart(alpha, 2, 0);
-        script.leaveUncommitted(0);
+        world.kill(alpha);
+        script.endSources();
+        alpha.start();
+        world.roundsUntil(ROUNDS_MAX, () -> script.isLive(alpha)); // The new epoch's ceiling then covers the next appends.
+        script.leaveUncommitted(script.addReadyClient(alpha));
+        Property.ALIVE.check(historyOf(alpha).lastTxid() > historyOf(beta).lastTxid(), () -> "no frame is uncommitted");
         script.promote(beta, false);
         restart(beta, RESTART_COUNT, 0);
         returnAfterRetention(true);
@@ -70,8 +76,9 @@ final class SimTrimScript
         world.refreshDurable();
         beta.disk.journal().retireBefore(beta.disk.journal().durableSequence());
         beta.snapshots().retire();
-        final EpochChain absent = chainOf(alpha);
-        Property.ALIVE.check(chainOf(beta).isTrimmedAt(absent.position(absent.size() - 1)), () -> "the epoch was not trimmed");
+        final EpochChain absent = historyOf(alpha).chain();
+        Property.ALIVE.check(
+            historyOf(beta).chain().isTrimmedAt(absent.position(absent.size() - 1)), () -> "the epoch was not trimmed");
 
         // The owner adopts the journal's chain with its next term, and its snapshots then have that chain.
         restart(beta, 1, 0);
@@ -91,8 +98,8 @@ final class SimTrimScript
         script.append(beta, 3);
     }
 
-    private EpochChain chainOf(final SimNode node)
+    private MarketHistory historyOf(final SimNode node)
     {
-        return node.disk.journal().markets().get(marketId).chain();
+        return node.disk.journal().markets().get(marketId);
     }
 }
