@@ -156,7 +156,7 @@ public final class RepairAgent implements Agent
         if (null != publisher)
         {
             final RepairSession session =
-                new RepairSession(request.session(), journal, sharedStates, publisher, clock.nanoTime());
+                new RepairSession(request.session(), fromNodeId, journal, sharedStates, publisher, clock.nanoTime());
             for (final RepairRequestDecoder.RangesDecoder range : request.ranges())
             {
                 session.add(range.marketId(), range.firstPosition(), range.lastPosition());

@@ -26,6 +26,7 @@ final class RepairSession implements AutoCloseable
     private static final long KEEP_ALIVE_NS = 500_000_000L;
 
     private final long session;
+    private final int requesterNodeId;
     private final Journal journal;
     private final SharedMarketStates sharedStates;
     private final RepairPublisher publisher;
@@ -42,12 +43,14 @@ final class RepairSession implements AutoCloseable
 
     RepairSession(
         final long session,
+        final int requesterNodeId,
         final Journal journal,
         final SharedMarketStates sharedStates,
         final RepairPublisher publisher,
         final long nowNs)
     {
         this.session = session;
+        this.requesterNodeId = requesterNodeId;
         this.journal = journal;
         this.sharedStates = sharedStates;
         this.publisher = publisher;
@@ -135,7 +138,7 @@ final class RepairSession implements AutoCloseable
         if (isInHistory(state.chain(), buffer, offset))
         {
             removeBefore(wanted, position);
-            final boolean isCommitted = Entry.lastTxid(buffer, offset) <= state.watermarks().committedTxid();
+            final boolean isCommitted = isCommitted(state, buffer, offset);
             entry.wrap(buffer, offset, length);
             if (isCommitted && !wanted.isEmpty() && position >= wanted.getFirst().firstPosition() && !send(state.chain()))
             {
@@ -161,6 +164,21 @@ final class RepairSession implements AutoCloseable
 
         return Entry.takesPosition(Entry.templateId(buffer, offset)) && i >= 0 &&
             (i + 1 == chain.size() || Entry.position(buffer, offset) < chain.position(i + 1));
+    }
+
+    /**
+     * The watermarks lag after a restart, and cannot advance while the requester is down. But a node requests only what it had
+     * fsynced, so an entry that it accepts as the other replica of that epoch has been on both disks.
+     */
+    private boolean isCommitted(final SharedMarketStates.SharedState state, final DirectBuffer buffer, final int offset)
+    {
+        final EpochChain chain = state.chain();
+        final int i = chain.indexOf(Entry.epoch(buffer, offset));
+
+        return Entry.position(buffer, offset) <= state.watermarks().committedPosition() ||
+            Entry.lastTxid(buffer, offset) <= state.watermarks().committedTxid() ||
+            (i >= 0 && (i < chain.newestEstablished() ||
+            requesterNodeId == chain.ownerNodeId(i) || requesterNodeId == chain.standbyNodeId(i)));
     }
 
     private static void removeBefore(final ArrayDeque<MissingRange> wanted, final long position)

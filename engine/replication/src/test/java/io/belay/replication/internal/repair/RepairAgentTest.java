@@ -34,6 +34,7 @@ class RepairAgentTest
 {
     private static final long MARKET_ID = MarketId.of("BTC-USD");
     private static final long EPOCH = Epoch.next(Epoch.NONE, 1);
+    private static final int SPARE_NODE_ID = 3;
     private static final long STEP_NS = 50_000_000;
 
     private final TestEntries entries = new TestEntries(MARKET_ID);
@@ -83,12 +84,17 @@ class RepairAgentTest
         store(entries.established(EPOCH, 2, 0));
         LongStream.rangeClosed(1, 5).forEach((txid) -> store(entries.frame(EPOCH, txid + 2, txid)));
         commit(5);
+        connect(SPARE_NODE_ID);
+    }
+
+    private void connect(final int nodeId)
+    {
         final List<PendingRepair> repairs = List.of(new Repair());
-        node = new RepairAgent(1, 100, journal, states, (id) -> isPeerAvailable, () -> repairs, () -> nowNs, errors::add);
+        node = new RepairAgent(nodeId, 100, journal, states, (id) -> isPeerAvailable, () -> repairs, () -> nowNs, errors::add);
         node.addPeer(2, requests);
         node.inbound(nodeInbound);
         peer = new RepairAgent(2, 200, journal, states, (id) -> true, List::of, () -> nowNs, errors::add);
-        peer.addPeer(1, responses);
+        peer.addPeer(nodeId, responses);
         peer.inbound(peerInbound);
     }
 
@@ -113,6 +119,28 @@ class RepairAgentTest
 
         commit(5);
         run(20);
+        assertEquals(Set.of(), missing);
+    }
+
+    /** At an owner, the committed txid does not cover the last frames of an idle market. */
+    @Test
+    void shouldSendFrameUpToCommittedPosition()
+    {
+        commit(4);
+        states.get(MARKET_ID).watermarks().commit(7);
+        run(10);
+
+        assertEquals(Set.of(), missing);
+    }
+
+    /** After a power cut, the peer cannot learn of the last commit until the damaged node has started. */
+    @Test
+    void shouldSendFrameThatBothReplicasHaveFsynced()
+    {
+        commit(4);
+        connect(1);
+        run(10);
+
         assertEquals(Set.of(), missing);
     }
 
