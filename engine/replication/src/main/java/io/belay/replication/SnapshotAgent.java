@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
+import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.Journal;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotStore;
@@ -58,7 +59,7 @@ public final class SnapshotAgent implements Agent
     private final ErrorHandler errorHandler;
     private final SnapshotUploadQueues uploadQueues = new SnapshotUploadQueues(UPLOAD_QUEUE_LENGTH);
     private final Queue<SnapshotTask> tasks = new ManyToOneConcurrentLinkedQueue<>();
-    private final Queue<Long> marketsWithLostSnapshots = new ManyToOneConcurrentLinkedQueue<>();
+    private final Queue<Long> scrubbedMarkets = new ManyToOneConcurrentLinkedQueue<>();
     private final SnapshotPublisher publisher = new SnapshotPublisher();
     private final List<OutboundStream> outbounds = new ArrayList<>();
     private final SnapshotRetentionGuard retentionGuard;
@@ -123,7 +124,7 @@ public final class SnapshotAgent implements Agent
         replicator.add(market);
         divergedSnapshots.add(market);
         divergedSnapshots.doWork();
-        if (null != store.newest(market.marketId(), FIRST_TXID))
+        if (null != store.newest(market.marketId(), FIRST_TXID) || hasLostSnapshot(market.marketId()))
         {
             publishNewest(market.marketId());
         }
@@ -143,7 +144,7 @@ public final class SnapshotAgent implements Agent
         final StoredSnapshot newest = store.newest(marketId, FIRST_TXID);
         if (null == newest || PlaceholderSnapshot.isPlaceholder(newest.sha256())) // No application replays from a placeholder.
         {
-            retentionGuard.onNoSnapshot(marketId);
+            retainWithoutSnapshot(marketId);
         }
         else
         {
@@ -151,6 +152,19 @@ public final class SnapshotAgent implements Agent
         }
 
         listener.onNewest(marketId, newest);
+    }
+
+    /** Another copy of a damaged snapshot is useless without the frames after it, so nothing is deleted until it is replaced. */
+    private void retainWithoutSnapshot(final long marketId)
+    {
+        if (hasLostSnapshot(marketId))
+        {
+            retentionGuard.onStored(marketId, 1);
+        }
+        else
+        {
+            retentionGuard.onNoSnapshot(marketId);
+        }
     }
 
     /** Adds a stream to another node's snapshot agent. Must be called before the agent starts. The agent closes the stream. */
@@ -184,30 +198,25 @@ public final class SnapshotAgent implements Agent
         sender.onSuspect(onSuspect);
     }
 
-    /** Downloads a market's newest snapshot again, after a damaged one has been removed from the store. Thread-safe. */
-    public void onSnapshotLost(final long marketId)
+    /** Notes that the scrubber has removed or restored a snapshot, and downloads any newer one. Thread-safe. */
+    public void onSnapshotsChanged(final long marketId)
     {
-        marketsWithLostSnapshots.add(marketId);
+        scrubbedMarkets.add(marketId);
     }
 
-    private void replaceLostSnapshot()
+    private void refreshScrubbedMarket()
     {
-        final Long marketId = marketsWithLostSnapshots.poll();
-        if (null == marketId || !served.isKnown(marketId))
-        {
-            return;
-        }
-
-        if (null == store.newest(marketId, FIRST_TXID))
-        {
-            listener.onNewest(marketId, null); // Retention must still keep the entries that the other node's copy needs.
-        }
-        else
+        final Long marketId = scrubbedMarkets.poll();
+        if (null != marketId && served.isKnown(marketId))
         {
             publishNewest(marketId);
+            replicator.onSnapshotLost(marketId);
         }
+    }
 
-        replicator.onSnapshotLost(marketId);
+    private boolean hasLostSnapshot(final long marketId)
+    {
+        return store instanceof FileSnapshotStore files && null != files.unreplacedDamage(marketId);
     }
 
     void ceilingRenewalTimer(final CeilingRenewalTimer timer)
@@ -246,7 +255,7 @@ public final class SnapshotAgent implements Agent
         }
 
         divergedSnapshots.doWork();
-        replaceLostSnapshot();
+        refreshScrubbedMarket();
         retentionGuard.doWork(nowNs);
         if (0 == intake.openCount())
         {

@@ -50,7 +50,8 @@ class SnapshotAgentTest
     private void start(final FileSnapshotStore store)
     {
         agent = new SnapshotAgent(TestCluster.ALPHA, 1, journal, store, sharedStates, () -> 1, () -> 1,
-            (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> announced.add(snapshot.txid()), errors::add);
+            (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> announced.add(null == snapshot ? 0 : snapshot.txid()),
+            errors::add);
         agent.addMarket(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
 
@@ -94,6 +95,25 @@ class SnapshotAgentTest
 
         assertEquals(Long.MAX_VALUE, retainedFrom);
         assertEquals(List.of(), announced);
+    }
+
+    @Test
+    void shouldRetainEntriesWhileOnlySnapshotIsDamagedEvenAfterRestart(@TempDir final Path directory)
+    {
+        final SnapshotConfig config = new SnapshotConfig(directory, 1, 0);
+        final FileSnapshotStore store = FileSnapshotStore.open(config, errors::add);
+        start(store);
+        begin(1, 15);
+        begin(1, 15);
+
+        store.setAsideDamaged(store.newest(MARKET, 15));
+        agent.onSnapshotsChanged(MARKET);
+        work();
+        assertEquals(1, retainedFrom);
+
+        start(FileSnapshotStore.open(config, errors::add));
+        work();
+        assertEquals(1, retainedFrom);
     }
 
     @Test

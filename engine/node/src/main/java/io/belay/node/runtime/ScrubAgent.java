@@ -90,9 +90,14 @@ final class ScrubAgent implements Agent, ScrubListener
         reporting.gauges.scrubber(scrubber);
         reporting.errors.onError(new CorruptJournalException(damage.message()));
         log(Event.Kind.DAMAGED, damage, damage.file() + " is damaged", damage.message(), 0);
+        refreshSnapshots(damage);
+    }
+
+    private void refreshSnapshots(final Damage damage)
+    {
         if (Damage.Kind.SNAPSHOT == damage.kind())
         {
-            damage.marketIds().forEach(snapshotAgent::onSnapshotLost);
+            damage.marketIds().forEach(snapshotAgent::onSnapshotsChanged);
         }
     }
 
@@ -104,6 +109,7 @@ final class ScrubAgent implements Agent, ScrubListener
         reporting.errors.onCleared(new CorruptJournalException(damage.message()), text);
         log(Event.Kind.REPAIRED, damage, text, "", null == foundNs ? 0 : System.nanoTime() - foundNs);
         repairAgent.onFileRepaired();
+        refreshSnapshots(damage);
     }
 
     private void log(final Event.Kind kind, final Damage damage, final String what, final String cause, final long durationNs)
