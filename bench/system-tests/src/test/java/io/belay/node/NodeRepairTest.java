@@ -125,6 +125,10 @@ class NodeRepairTest
         assertJournalsEqual();
         assertEquals(epoch, cluster.alpha().market(BTC).epoch());
         Await.until("the event is logged", () -> belay("events", cluster.directoryOf(BETA)).out().contains("has been repaired"));
+
+        // The loss of the oldest file must not look like retention.
+        inject(Fault.ZEROED_SECTOR, sealed(ALPHA).get(0).path(), 0);
+        read(BTC, BTC_FRAME_COUNT);
     }
 
     @Test

@@ -384,7 +384,7 @@ final class LocalFrames implements FrameSource
             lastHeartbeatNs = nowNs;
         }
 
-        if (!isBusy && (nowNs - lastHeartbeatNs > HEARTBEAT_TIMEOUT_NS || !nodes.isCurrent(live)))
+        if (!isBusy && (log.isRepaired() || nowNs - lastHeartbeatNs > HEARTBEAT_TIMEOUT_NS || !nodes.isCurrent(live)))
         {
             log.close();
             log = null;

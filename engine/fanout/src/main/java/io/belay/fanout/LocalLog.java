@@ -6,9 +6,12 @@ import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.EntryHandler;
+import io.belay.journal.EntryRetiredException;
+import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
 import io.belay.journal.internal.IntactEntries;
+import io.belay.journal.internal.RetainedRange;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
@@ -23,9 +26,11 @@ final class LocalLog implements FollowedLog
 {
     /** For how many heartbeats a reader waits for the node to repair a file: about 10 s. */
     private static final long REPAIR_HEARTBEATS_MAX = 100;
+    private static final long PROBE_HEARTBEATS = 5;
 
     private final LiveLog live;
     private final JournalFiles files;
+    private final long firstRetainedSequence;
     private final AtomicBuffer ringBuffer;
     private final BroadcastReceiver ring;
     private final Long2LongHashMap rows = new Long2LongHashMap(0);
@@ -36,7 +41,8 @@ final class LocalLog implements FollowedLog
     private boolean hasRecord;
     private boolean hasSeenCorruption;
     private long heartbeatAtCorruption;
-    private long unreadableSequence;
+    private boolean isAwaitingRepair;
+    private boolean isRepaired;
     private long repairDeadline;
 
     /** Opens the log at its end. Takes ownership of {@code live}, which {@link #close} unmaps. */
@@ -44,6 +50,7 @@ final class LocalLog implements FollowedLog
     {
         this.live = live;
         files = JournalFiles.open(live.journal());
+        firstRetainedSequence = RetainedRange.firstSequence(files);
         ringBuffer = live.ring();
         ring = new BroadcastReceiver(ringBuffer);
         for (int i = 0; i < live.marketCount(); i++)
@@ -58,7 +65,8 @@ final class LocalLog implements FollowedLog
     void include(final long marketId, final long position)
     {
         marketIds.add(marketId);
-        nextSequence = Math.min(nextSequence, Math.max(files.firstSequence(), files.sequenceNotAfter(marketId, position)));
+        final long from = files.sequenceNotAfter(marketId, position);
+        nextSequence = Math.min(nextSequence, from > files.firstSequence() ? from : firstRetainedSequence);
     }
 
     /**
@@ -68,7 +76,7 @@ final class LocalLog implements FollowedLog
     void includeAfter(final long marketId, final long txid)
     {
         marketIds.add(marketId);
-        long from = files.firstSequence();
+        long from = firstRetainedSequence;
         for (final Cycle cycle : files.cycles())
         {
             final CycleSummary summary = cycle.summary();
@@ -176,27 +184,20 @@ final class LocalLog implements FollowedLog
      */
     private int readFiles(final EntryHandler handler, final int limit)
     {
-        if (hasSeenCorruption && live.heartbeatCount() == heartbeatAtCorruption)
+        if (hasSeenCorruption && live.heartbeatCount() - heartbeatAtCorruption < (isAwaitingRepair ? PROBE_HEARTBEATS : 1))
         {
             return 0;
-        }
-
-        if (null == reader || (reader instanceof IntactEntries entries && entries.isAtEnd()))
-        {
-            closeReader();
-            reader = files.newReader(nextSequence);
         }
 
         final long firstSequence = nextSequence;
         try
         {
-            reader.poll(handler, limit);
-            nextSequence = reader.nextSequence();
+            pollFiles(isAwaitingRepair ? (sequence, buffer, offset, length) -> false : handler, limit);
+            isRepaired = isAwaitingRepair;
             hasSeenCorruption = false;
         }
         catch (final CorruptJournalException ex)
         {
-            nextSequence = reader.nextSequence();
             if (hasSeenCorruption)
             {
                 onDamage(ex);
@@ -209,30 +210,76 @@ final class LocalLog implements FollowedLog
         return (int)(nextSequence - firstSequence);
     }
 
+    private void pollFiles(final EntryHandler handler, final int limit)
+    {
+        try
+        {
+            if (null == reader || (reader instanceof IntactEntries entries && entries.isAtEnd()))
+            {
+                closeReader();
+                reader = files.newReader(nextSequence); // Lists the files again.
+            }
+
+            reader.poll(handler, limit);
+        }
+        catch (final EntryRetiredException ex)
+        {
+            throw retiredOrLost(ex);
+        }
+        finally
+        {
+            nextSequence = null == reader ? nextSequence : reader.nextSequence();
+        }
+    }
+
+    private JournalException retiredOrLost(final EntryRetiredException retired)
+    {
+        final long sequence = null == reader ? nextSequence : reader.nextSequence();
+        try
+        {
+            return sequence < RetainedRange.firstSequence(files) ? retired : new CorruptJournalException("the file of " +
+                files.directory() + " that has sequence " + sequence + " is missing or has lost its header. See 'belay status'");
+        }
+        catch (final IOException ex)
+        {
+            return new CorruptJournalException("the retention marker of " + files.directory() + " cannot be read: " + ex, ex);
+        }
+    }
+
     /** Reads past damage that touches none of this reader's markets. Otherwise waits for the repair, for a limited time. */
     private void onDamage(final CorruptJournalException damage)
     {
         final boolean isRepairRequested = live.reportUnreadable(nextSequence);
         closeReader(); // A repair replaces the file.
-        try
+        if (!isAwaitingRepair)
         {
-            files.refresh();
-            if (unreadableSequence != nextSequence)
+            repairDeadline = live.heartbeatCount() + REPAIR_HEARTBEATS_MAX;
+            try
             {
-                unreadableSequence = nextSequence;
-                repairDeadline = live.heartbeatCount() + REPAIR_HEARTBEATS_MAX;
+                files.refresh();
                 reader = IntactEntries.openIfComplete(files, nextSequence, marketIds);
             }
-        }
-        catch (final IOException ex)
-        {
-            damage.addSuppressed(ex);
+            catch (final IOException ex)
+            {
+                damage.addSuppressed(ex);
+            }
         }
 
-        if (null == reader && (!isRepairRequested || live.heartbeatCount() > repairDeadline))
+        final boolean mayWait = isRepairRequested && live.heartbeatCount() < repairDeadline;
+        isAwaitingRepair = null == reader;
+        if (isAwaitingRepair && !mayWait)
         {
             throw damage;
         }
+    }
+
+    /**
+     * Returns whether the damage at which this log stopped has been repaired. The markets may now be interleaved differently, so
+     * the reader must open a new log and continue from its positions.
+     */
+    boolean isRepaired()
+    {
+        return isRepaired;
     }
 
     private void closeReader()

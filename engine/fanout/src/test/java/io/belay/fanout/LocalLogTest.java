@@ -177,7 +177,7 @@ class LocalLogTest
         writer.announceRepairs();
         readAll();
         readAll();
-        for (int i = 0; i <= 100; i++)
+        for (int i = 0; i < 100; i++)
         {
             writer.heartbeat();
             readAll();
