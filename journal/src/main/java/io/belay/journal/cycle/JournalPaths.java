@@ -70,7 +70,7 @@ public record JournalPaths(Path directory)
         return directory.resolve(IDENTITY);
     }
 
-    Path retainedFrom()
+    public Path retainedFrom()
     {
         return directory.resolve(RETAINED_FROM);
     }

@@ -1,6 +1,7 @@
 package io.belay.journal.internal;
 
 import java.io.IOException;
+import java.nio.file.Files;
 
 import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.JournalPaths;
@@ -17,6 +18,10 @@ public final class RetainedRange
     public static long firstSequence(final JournalFiles files) throws IOException
     {
         // Retention writes the marker before it deletes a file, so the marker must be read after the listing.
-        return Math.min(files.firstSequence(), RetentionMarker.read(new JournalPaths(files.directory())).sequence());
+        final JournalPaths paths = new JournalPaths(files.directory());
+        final RetentionMarker marker = RetentionMarker.read(paths);
+        final boolean isMarkerCorrupt = 0 == marker.journalId() && Files.exists(paths.retainedFrom());
+
+        return isMarkerCorrupt ? files.firstSequence() : Math.min(files.firstSequence(), marker.sequence());
     }
 }
