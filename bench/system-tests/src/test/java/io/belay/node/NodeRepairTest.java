@@ -2,6 +2,7 @@ package io.belay.node;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,6 +84,7 @@ class NodeRepairTest
         cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, BTC_FRAME_COUNT / 2, 100_000));
         for (final String node : List.of(ALPHA, BETA))
         {
+            Await.until("the first file is sealed", () -> !sealed(node).isEmpty());
             Await.until("the first file is scrubbed", () -> value(node, NodeField.SCRUBBED_BYTES) > 3_500_000);
             Await.until("the snapshot is stored", () -> BTC_FRAME_COUNT == cluster.node(node).market(BTC).snapshotTxid());
         }
@@ -279,10 +281,17 @@ class NodeRepairTest
         return cluster.node(node).status().value(field);
     }
 
-    private List<Cycle> sealed(final String node) throws IOException
+    private List<Cycle> sealed(final String node)
     {
-        return JournalFiles.open(cluster.directoryOf(node).resolve("journal")).cycles().stream()
-            .filter((cycle) -> null != cycle.summary()).toList();
+        try
+        {
+            return JournalFiles.open(cluster.directoryOf(node).resolve("journal")).cycles().stream()
+                .filter((cycle) -> null != cycle.summary()).toList();
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     private Path snapshot(final String node) throws IOException
