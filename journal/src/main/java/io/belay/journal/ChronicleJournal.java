@@ -231,6 +231,11 @@ public final class ChronicleJournal implements Journal
         }
 
         rollIfNeeded(length);
+        if (Entry.WAL_FRAME == Entry.templateId(buffer, offset))
+        {
+            retention.onFrame(fileFirstSequence);
+        }
+
 
         final long sequence = appendedSequence + 1;
         try
@@ -289,6 +294,7 @@ public final class ChronicleJournal implements Journal
         final boolean isCompact = batch.isCompact() && areBatchesAllowed;
         hasSeenCompactBatch |= isCompact;
         rollIfNeeded(batch.length());
+        retention.onFrame(fileFirstSequence);
 
         final boolean isOneRecord = isCompact && isBatchFile;
         if (isOneRecord || writer.fits(batch.expandedLength() + batch.count() * FRAMING_BYTES))
@@ -334,11 +340,13 @@ public final class ChronicleJournal implements Journal
         final boolean wantsBatchFile =
             hasSeenCompactBatch && areBatchesAllowed && (isBatchFile || batchFormatGuard.getAsBoolean());
         final boolean fits = writer.fits(length);
-        if (!fits || (wantsBatchFile != isBatchFile && mayRollEarly()))
+        final boolean isOld =
+            retention.isRollDue(fileFirstSequence) && preparer.isReady() && appendedSequence >= fileFirstSequence;
+        if (!fits || isOld || (wantsBatchFile != isBatchFile && mayRollEarly()))
         {
             roll(wantsBatchFile ? CycleFile.BATCH_FORMAT_VERSION : CycleFile.FORMAT_VERSION);
             isBatchFile = wantsBatchFile;
-            wasRollEarly = fits;
+            wasRollEarly = fits && !isOld;
             fileFirstSequence = appendedSequence + 1;
         }
         else if (parts.sealer().isRollRequested(fileFirstSequence) && preparer.isReady())
@@ -497,6 +505,12 @@ public final class ChronicleJournal implements Journal
     public long sequenceNotAfter(final long marketId, final long position)
     {
         return catalog.sequenceNotAfter(marketId, position);
+    }
+
+    @Override
+    public long sequenceAfterTxid(final long marketId, final long txid)
+    {
+        return catalog.sequenceAfterTxid(marketId, txid);
     }
 
     @Override

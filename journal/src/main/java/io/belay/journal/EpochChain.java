@@ -165,7 +165,8 @@ public final class EpochChain
             Entry.epoch(buffer, offset) == epochAt(position);
     }
 
-    private long epochAt(final long position)
+    /** Returns the epoch of the last element that starts at or before a position, or {@link Epoch#NONE} if there is none. */
+    public long epochAt(final long position)
     {
         final int i = indexAt(position);
 

@@ -150,6 +150,19 @@ public interface Journal extends AutoCloseable
     long sequenceNotAfter(long marketId, long position);
 
     /**
+     * Returns a sequence before which the journal has no live frame of a market after a txid, and will never have one. The result
+     * is approximate. Thread-safe.
+     *
+     * @param marketId the market.
+     * @param txid     the txid of the last frame that is not needed.
+     * @return the sequence, which is 1 if no better one is known.
+     */
+    default long sequenceAfterTxid(final long marketId, final long txid)
+    {
+        return 1;
+    }
+
+    /**
      * Returns the txid from which the journal has all live frames of a market, taking retention and installed snapshots into
      * account. A snapshot that was installed very recently may not be reflected yet. Thread-safe.
      *

@@ -315,6 +315,17 @@ public final class JournalFiles
     }
 
     /**
+     * Works like {@link Journal#firstTxid(long)}, using the summaries found by the last listing.
+     *
+     * @param marketId the market.
+     * @return the txid from which the files have all live frames of the market.
+     */
+    public long firstTxid(final long marketId)
+    {
+        return catalog.firstTxid(marketId);
+    }
+
+    /**
      * Rereads an invalid record in the newest file. The writer may be in the middle of a write, whose parts can become visible in
      * any order. Blocks for up to a second, and returns immediately if no process has the journal open for writing.
      *

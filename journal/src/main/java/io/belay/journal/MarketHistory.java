@@ -106,15 +106,7 @@ public final class MarketHistory
      */
     private void onBase(final DirectBuffer buffer, final int offset)
     {
-        final int headOffset = offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset) + Integer.BYTES;
-        final int length = dataLength(buffer, offset);
-        final byte[] bytes = new byte[Math.max(0, length)];
-        if (length > 0)
-        {
-            buffer.getBytes(headOffset, bytes);
-        }
-
-        final SnapshotHead head = SnapshotHeadCodec.decode(bytes);
+        final SnapshotHead head = SnapshotHeadCodec.decodeBase(buffer, offset);
         if (null != head && head.numbers().marketId() == marketId)
         {
             head.restore(this);
@@ -158,7 +150,7 @@ public final class MarketHistory
     }
 
     /** Returns the length of the variable-length data after the entry's block, or a negative value if it exceeds the buffer. */
-    private static int dataLength(final DirectBuffer buffer, final int offset)
+    static int dataLength(final DirectBuffer buffer, final int offset)
     {
         final int lengthOffset = offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset);
         final int available = buffer.capacity() - lengthOffset - Integer.BYTES;

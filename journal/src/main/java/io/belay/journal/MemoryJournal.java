@@ -198,6 +198,27 @@ public final class MemoryJournal implements Journal
     }
 
     @Override
+    public long sequenceAfterTxid(final long marketId, final long txid)
+    {
+        final UnsafeBuffer entry = new UnsafeBuffer();
+        long sequence = firstSequence;
+        synchronized (entries)
+        {
+            for (; sequence <= sealedSequence; sequence++)
+            {
+                entry.wrap(entries.get((int)sequence - 1));
+                if (entry.capacity() >= Entry.PREFIX_LENGTH && Entry.WAL_FRAME == Entry.templateId(entry, 0) &&
+                    marketId == Entry.marketId(entry, 0) && Entry.txid(entry, 0) > txid)
+                {
+                    break;
+                }
+            }
+        }
+
+        return sequence;
+    }
+
+    @Override
     public long firstTxid(final long marketId)
     {
         if (1 == firstSequence)

@@ -8,8 +8,8 @@ import io.belay.support.api.Internal;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A snapshot without application state, for a market whose first frames are lost. An empty standby can only catch up from the
- * first frame or from a snapshot, so such a market needs one.
+ * A snapshot without application state, for a market whose first frames are lost, or have expired in a plain stream. An empty
+ * standby can only catch up from the first frame or from a snapshot, so such a market needs one.
  * <p>
  * The content is a fixed text, which identifies the placeholder and which no application mistakes for an empty state. Stored
  * snapshots depend on that text: never change it.
@@ -43,6 +43,22 @@ public final class PlaceholderSnapshot
     public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain)
     {
         return new SnapshotHead(numbers, chain, chain.size(), new byte[0], CONTENT.length, SHA256);
+    }
+
+    /**
+     * Creates the header of a placeholder for entries that retention has deleted, with their deduplication table.
+     *
+     * @param entries the result of {@link SnapshotHead#ofEntries}.
+     */
+    public static SnapshotHead head(final SnapshotHead entries)
+    {
+        return entries.with(CONTENT.length, SHA256);
+    }
+
+    /** Returns the bytes that follow the header. */
+    public static byte[] content()
+    {
+        return CONTENT.clone();
     }
 
     /**

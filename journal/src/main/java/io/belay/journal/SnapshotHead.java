@@ -159,6 +159,18 @@ public final class SnapshotHead
     }
 
     /**
+     * Returns a copy for a later position, up to which only control entries follow the snapshot's frame.
+     *
+     * @param later  the state of the market at that position, with the same txid.
+     * @param epochs the epochs up to that position.
+     * @return the header for the same application data.
+     */
+    public SnapshotHead movedTo(final Numbers later, final EpochChain epochs)
+    {
+        return new SnapshotHead(later, epochs, epochs.size(), clients, bytesLength, sha256);
+    }
+
+    /**
      * Replaces a market's state with that of the snapshot, as if all entries up to the snapshot had been applied. The target's
      * highest epoch, timestamp and clock ceiling are kept if they are higher.
      *

@@ -1,8 +1,5 @@
 package io.belay.journal;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-
 import io.belay.sbe.journal.BooleanType;
 import io.belay.sbe.journal.MessageHeaderDecoder;
 import io.belay.sbe.journal.MessageHeaderEncoder;
@@ -12,8 +9,13 @@ import io.belay.sbe.wal.Alone;
 import io.belay.support.api.Internal;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
+import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * Encodes and decodes a snapshot's header as one SBE message. Its checksum is computed with the checksum field set to 0.
@@ -150,6 +152,18 @@ public final class SnapshotHeadCodec
         final SnapshotHeadDecoder decoder = new SnapshotHeadDecoder().wrapAndApplyHeader(buffer, 0, header);
 
         return decoder.formatVersion() > FORMAT_VERSION || decoder.bytesLength() < 0 ? null : decode(decoder);
+    }
+
+    /** Returns the header in a HistoryBase entry, or null if it is malformed. */
+    public static SnapshotHead decodeBase(final DirectBuffer buffer, final int offset)
+    {
+        final byte[] bytes = new byte[Math.max(0, MarketHistory.dataLength(buffer, offset))];
+        if (bytes.length > 0)
+        {
+            buffer.getBytes(offset + Entry.HEADER_LENGTH + Entry.blockLength(buffer, offset) + Integer.BYTES, bytes);
+        }
+
+        return decode(bytes);
     }
 
     private static SnapshotHead decode(final SnapshotHeadDecoder decoder)

@@ -1,19 +1,20 @@
 package io.belay.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.disk.KernelDisk;
+import io.belay.journal.disk.MachineClock;
+import io.belay.journal.tools.WalEntries;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.disk.KernelDisk;
-import io.belay.journal.disk.MachineClock;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Retention by age follows the elapsed time, and ignores steps of the wall clock. */
 class RetentionByAgeTest
@@ -26,6 +27,7 @@ class RetentionByAgeTest
     @TempDir
     private Path directory;
     private final Frames frames = new Frames();
+    private final WalEntries idleMarket = new WalEntries("IDLE");
     private final Journals journals = new Journals(WriteMode.QUEUE);
     private long wallMs = 1_800_000_000_000L;
     private long passingNs = 77;
@@ -253,6 +255,54 @@ class RetentionByAgeTest
             assertKept(true, journal, "two minutes old");
             pass(AGE_MS);
             assertKept(false, journal, "as old as may be");
+        }
+    }
+
+    @Test
+    void shouldExpireFramesOfAQuietJournalAndThenStopRolling()
+    {
+        try (ChronicleJournal journal = open())
+        {
+            Journals.append(journal, frames, 1, 100);
+            idle(journal, 8);
+            assertKept(true, journal, "not yet older than the limit");
+            idle(journal, 5);
+            assertKept(false, journal, "older than the limit by more than half");
+
+            final long first = journal.firstSequence();
+            idle(journal, 24);
+            assertEquals(first, journal.firstSequence());
+            assertEquals(2, journal.cycles().size());
+        }
+    }
+
+    @Test
+    void shouldNotRollByAgeWhileExpiredFilesAreRetained()
+    {
+        try (ChronicleJournal journal = open())
+        {
+            journal.retainFrom(1);
+            for (int i = 0; i < 40; i++)
+            {
+                Journals.append(journal, frames, 1, 100);
+                idle(journal, 1);
+            }
+
+            assertEquals(6, journal.cycles().size());
+        }
+    }
+
+    /** Appends a control entry after each eighth of the limit, while the wall clock jumps back and forth. */
+    private void idle(final ChronicleJournal journal, final int eighths)
+    {
+        for (int i = 0; i < eighths; i++)
+        {
+            runHousekeeping(journal);
+            pass(AGE_MS / 8);
+            wallMs += 0 == i % 2 ? DAY_MS : -2 * DAY_MS;
+            runHousekeeping(journal);
+            journal.append(idleMarket.ceilingLease(wallMs).buffer(), 0, idleMarket.length());
+            journal.sync();
         }
     }
 }

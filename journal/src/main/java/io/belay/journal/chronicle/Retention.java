@@ -19,7 +19,7 @@ import io.belay.journal.disk.MachineClock;
 
 /**
  * Deletes sealed files, oldest first, when the journal exceeds its size limit or the files exceed the age limit. Runs on the
- * housekeeping thread; only {@link #newHolder(String)} and {@link #heldBytes} may be called from other threads.
+ * housekeeping thread, except for {@link #newHolder(String)} and the methods that say otherwise.
  * <p>
  * A file is deleted only if the next file has a summary too, and a later file has the deduplication tables. These preserve the
  * state of each market.
@@ -31,6 +31,7 @@ public final class Retention
     private final long journalId;
     private final long bytesMax;
     private final SealedAges ages; // Null if there is no age limit.
+    private final RollSchedule rolls;
     private final CycleSizes sizes;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
@@ -53,6 +54,19 @@ public final class Retention
         sizes = new CycleSizes(config);
         final long ageMaxMs = config.retentionAgeMs();
         ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
+        rolls = new RollSchedule(clock.monotonic(), ageMaxMs);
+    }
+
+    /** Records that the file with the given first sequence has a frame. Called on the writer thread. */
+    public void onFrame(final long fileFirstSequence)
+    {
+        rolls.onFrame(fileFirstSequence);
+    }
+
+    /** Returns whether the age limit needs the file with the given first sequence to be completed. Thread-safe. */
+    public boolean isRollDue(final long fileFirstSequence)
+    {
+        return rolls.isDue(fileFirstSequence);
     }
 
     /** Creates a holder, which prevents the deletion of the entries that it retains. */
@@ -126,12 +140,13 @@ public final class Retention
     private boolean beginDeletion() throws IOException
     {
         final List<Cycle> cycles = catalog.all();
-        if (cycles.size() < 2)
+        final long tooOldUpTo = null == ages || cycles.size() < 2 ? 0 : ages.tooOldUpTo(cycles);
+        final long dueBytes = dueBytes(cycles, tooOldUpTo);
+        if (null != ages)
         {
-            return false;
+            rolls.update(cycles, tooOldUpTo, dueBytes > 0);
         }
 
-        final long dueBytes = dueBytes(cycles, null == ages ? 0 : ages.tooOldUpTo(cycles));
         final Cycle oldest = cycles.get(0);
         if (0 == dueBytes || !CycleName.isBefore(oldest.cycle(), catalog.clientsCycle()) ||
             isRetainedByHolder(oldest.summary().lastSequence(), dueBytes))

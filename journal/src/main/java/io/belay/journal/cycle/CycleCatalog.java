@@ -219,6 +219,23 @@ public final class CycleCatalog
         return firstSequence();
     }
 
+    /** Returns the first sequence after the newest sealed cycle at whose end a market had no frame after a txid. */
+    public long sequenceAfterTxid(final long marketId, final long txid)
+    {
+        final Cycle[] current = cycles;
+        for (int i = current.length - 1; i >= 0; i--)
+        {
+            final CycleSummary summary = current[i].summary();
+            final CycleSummary.Market market = null == summary ? null : summary.market(marketId);
+            if (null != summary && (null == market || market.lastTxid() <= txid))
+            {
+                return summary.lastSequence() + 1;
+            }
+        }
+
+        return firstSequence();
+    }
+
     /** Returns the txid from which the journal has all live frames of a market, according to the summaries. */
     public long firstTxid(final long marketId)
     {

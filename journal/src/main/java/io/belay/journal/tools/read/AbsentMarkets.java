@@ -32,7 +32,7 @@ public final class AbsentMarkets
      *
      * @param files     the journal's files.
      * @param marketIds the markets to search for.
-     * @return the markets that have no entry, live or superseded, in the readable part of the journal.
+     * @return the markets that have no entry, live, superseded or deleted by retention, in the readable part of the journal.
      * @throws IOException if a file cannot be read.
      */
     public static LongHashSet of(final JournalFiles files, final LongHashSet marketIds) throws IOException
@@ -52,7 +52,7 @@ public final class AbsentMarkets
         final CycleSummary summary = SummaryFile.read(path);
         if (null != summary)
         {
-            summary.markets().stream().filter(market -> market.entries() > 0)
+            summary.markets().stream().filter(market -> market.entries() > 0 || market.lastPosition() > 0)
                 .forEach(market -> notFound.remove(market.marketId()));
 
             return;

@@ -338,7 +338,7 @@ public final class JournalCheck
         final LongHashSet absent = new LongHashSet();
         for (final long marketId : marketIds)
         {
-            if (!markets.containsKey(marketId))
+            if (!markets.containsKey(marketId) && (null == firstSummary || null == firstSummary.market(marketId)))
             {
                 absent.add(marketId);
             }
