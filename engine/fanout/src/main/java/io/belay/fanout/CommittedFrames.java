@@ -1,14 +1,5 @@
 package io.belay.fanout;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
-
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EntryRetiredException;
@@ -18,6 +9,16 @@ import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Extracts the committed frames of selected markets from a node's log, and can continue on the log of another node. It uses no
@@ -43,6 +44,7 @@ public final class CommittedFrames
     private final EntryHandler onEntry = new Dispatcher();
     private final boolean isWholeEntries;
     private int bytesMax = BYTES_MAX;
+    private BooleanSupplier skipDeletedFiles = () -> false;
     private FollowedLog log;
     private boolean hasSampledWatermarks;
     /** Whether committed frames may still be buffered because of the poll's limit or back pressure. */
@@ -95,7 +97,22 @@ public final class CommittedFrames
         hasMore = false;
         isRefused = false;
         waiting.clear();
-        markets.values().forEach((market) -> market.begin(market.position()));
+        for (final FollowedMarket market : inOrder)
+        {
+            market.begin(market.position());
+            market.onDeleted(next.deletedEntries(market.marketId));
+            if (market.lacksFrames())
+            {
+                market.isQueued = true;
+                waiting.addLast(market);
+            }
+        }
+    }
+
+    /** Sets the action that moves the log past deleted files, and returns false if a frame would be missed. */
+    void whenOvertaken(final BooleanSupplier action)
+    {
+        skipDeletedFiles = action;
     }
 
     /**
@@ -189,7 +206,12 @@ public final class CommittedFrames
         }
         catch (final EntryRetiredException ex)
         {
-            throw new ReaderException(ReaderException.Code.RETIRED, ex.getMessage(), ex);
+            if (!skipDeletedFiles.getAsBoolean())
+            {
+                throw new ReaderException(ReaderException.Code.RETIRED, ex.getMessage(), ex);
+            }
+
+            follow(log);
         }
         catch (final CorruptJournalException ex)
         {

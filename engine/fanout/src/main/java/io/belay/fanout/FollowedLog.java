@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import io.belay.fanout.internal.DeletedEntries;
 import io.belay.journal.EntryHandler;
 import io.belay.support.api.Internal;
 
@@ -41,6 +42,14 @@ public interface FollowedLog extends AutoCloseable
      * Returns the node's heartbeat counter, which increases ten times a second while the node is alive.
      */
     long heartbeatCount();
+
+    /**
+     * Returns the entries of a market that retention had deleted when the log was opened, or null if none are known.
+     */
+    default DeletedEntries deletedEntries(final long marketId)
+    {
+        return null;
+    }
 
     @Override
     void close();

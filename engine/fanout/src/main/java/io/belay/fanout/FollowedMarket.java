@@ -1,6 +1,9 @@
 package io.belay.fanout;
 
+import io.belay.fanout.internal.DeletedEntries;
 import io.belay.journal.HlcText;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.SnapshotHeadCodec;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Entry;
@@ -40,6 +43,7 @@ final class FollowedMarket
     private long consumedPosition;
     private boolean isMatched;
     private boolean isPositionUnknown;
+    private boolean requiresFirstFrame;
     private long handledPosition;
     private long committedPosition;
     private long committedTxid;
@@ -64,6 +68,12 @@ final class FollowedMarket
     private long newerPosition;
     private long newerTxidBefore;
 
+    /** The newest entries that the log is known not to have, or null. */
+    private DeletedEntries deleted;
+
+    /** Whether the log has been read up to a watermark, so that a superseding entry would have been seen. */
+    private boolean hasWatermark;
+
     FollowedMarket(final String name, final long marketId, final boolean isWholeEntries)
     {
         this.name = name;
@@ -83,6 +93,7 @@ final class FollowedMarket
         hlc = from.hlc();
         isMatched = 0 == epoch;
         isPositionUnknown = 0 == position;
+        requiresFirstFrame = from.requiresFirstFrame();
         consumedPosition = isMatched ? position : position - 1;
         handledPosition = 0;
         committedPosition = 0;
@@ -93,6 +104,40 @@ final class FollowedMarket
         provenPosition = 0;
         consumedByProof = 0;
         newerPosition = 0;
+        deleted = null;
+        hasWatermark = false;
+    }
+
+    /** Records which entries the log does not have; null if none are known. */
+    void onDeleted(final DeletedEntries entries)
+    {
+        deleted = entries;
+        skipDeleted();
+    }
+
+    /** Moves past deleted entries that follow the last frame read and include no frame. An idle market may have no later one. */
+    private void skipDeleted()
+    {
+        if (null != deleted && consumedPosition < deleted.position() && txid == deleted.txid() && !isPositionUnknown &&
+            (buffered.isEmpty() || buffered.position() > deleted.position()) &&
+            (!isWholeEntries || position == deleted.position()) && deleted.includes(epoch, position))
+        {
+            isMatched = true;
+            handledPosition = Math.max(handledPosition, position);
+            consumedPosition = deleted.position();
+            consumedByProof = consumedPosition;
+        }
+    }
+
+    /** Returns whether the log has deleted a frame that remains to be delivered. */
+    boolean lacksFrames()
+    {
+        return null != deleted && txid < deleted.txid() && consumedPosition < deleted.position() && !startsAnywhere();
+    }
+
+    private boolean startsAnywhere()
+    {
+        return isPositionUnknown && 0 == txid && !requiresFirstFrame;
     }
 
     ReadPosition position()
@@ -126,7 +171,7 @@ final class FollowedMarket
      */
     boolean isWaiting()
     {
-        return !buffered.isEmpty() || !isMatched;
+        return !buffered.isEmpty() || !isMatched || lacksFrames();
     }
 
     /** Returns whether the log is known to contain the start position as a committed entry, or to continue it. */
@@ -150,7 +195,7 @@ final class FollowedMarket
     {
         if (buffered.isEmpty())
         {
-            return isLogRead ? 0 : Math.max(0, lastTxid - txid);
+            return isLogRead && !lacksFrames() ? 0 : Math.max(0, lastTxid - txid);
         }
 
         // The frames between the start position and the oldest retained entry will never be delivered.
@@ -166,6 +211,7 @@ final class FollowedMarket
         if (Entry.SUPERSEDED == templateId)
         {
             lastEpoch = 0;
+            deleted = null == deleted ? null : deleted.truncateFrom(Entry.position(buffer, offset), Entry.txid(buffer, offset));
             onSuperseded(Entry.position(buffer, offset));
         }
         else if (Entry.HISTORY_BASE == templateId)
@@ -173,7 +219,7 @@ final class FollowedMarket
             lastEpoch = 0;
             provenPosition = 0;
             newerPosition = 0;
-            buffered.clear(); // A snapshot covers the buffered entries.
+            onBase(SnapshotHeadCodec.decodeBase(buffer, offset));
         }
         else
         {
@@ -232,6 +278,19 @@ final class FollowedMarket
         }
     }
 
+    private void onBase(final SnapshotHead head)
+    {
+        if (null == head || !head.isOfEntries())
+        {
+            buffered.clear(); // A snapshot covers the buffered entries.
+        }
+
+        if (null != head)
+        {
+            onDeleted(new DeletedEntries(head.numbers().position(), head.numbers().txid(), head.chain()));
+        }
+    }
+
     private void notePrefix(final DirectBuffer buffer, final int offset)
     {
         if (Entry.epoch(buffer, offset) != lastEpoch)
@@ -279,6 +338,7 @@ final class FollowedMarket
 
     void applyWatermarks()
     {
+        hasWatermark = true;
         committedPosition = Math.max(committedPosition, sampledPosition);
         committedTxid = Math.max(committedTxid, sampledTxid);
         // If the log has reached the start position, the entry there is compared instead.
@@ -366,6 +426,12 @@ final class FollowedMarket
             }
         }
 
+        skipDeleted();
+        if (0 == count && hasWatermark && committedTxid > txid && lacksFrames())
+        {
+            throw retired(name, "txid " + (txid + 1), deleted.txid() + 1); // No later entry may ever reveal the gap.
+        }
+
         return count;
     }
 
@@ -425,9 +491,9 @@ final class FollowedMarket
     {
         final long nextEpoch = Entry.epoch(buffer, offset);
         final long txidBefore = Entry.txidBefore(buffer, offset);
-        if (isPositionUnknown && 0 != txid && txidBefore > txid)
+        if (isPositionUnknown && !startsAnywhere() && txidBefore > txid)
         {
-            throw retired("txid " + (txid + 1), txidBefore + 1);
+            throw retired(name, "txid " + (txid + 1), txidBefore + 1);
         }
         else if (!isMatched && !isPositionUnknown && next > position && txidBefore < txid)
         {
@@ -440,7 +506,7 @@ final class FollowedMarket
         }
         else if (next != consumedPosition + 1 && !isPositionUnknown)
         {
-            throw retired("position " + (consumedPosition + 1), next);
+            throw retired(name, "position " + (consumedPosition + 1), next);
         }
         else if (isMatched && 0 != position && txidBefore < txid)
         {
@@ -466,7 +532,7 @@ final class FollowedMarket
         return "txid " + txid + " of epoch " + Epoch.toString(epoch) + (0 == hlc ? "" : ", appended at " + HlcText.instant(hlc));
     }
 
-    private ReaderException retired(final String missing, final long next)
+    static ReaderException retired(final String name, final String missing, final long next)
     {
         return ReaderException.of(ReaderException.Code.RETIRED, name, "has no " + missing +
             " here any more, the next one is " + next + ": retention has deleted the entries in between. Start from the newest " +
@@ -478,6 +544,7 @@ final class FollowedMarket
     {
         return (!isWholeEntries || Entry.position(buffer, offset) == position + 1) &&
             txid == Entry.txidBefore(buffer, offset) && (0 == epoch || epoch == nextEpoch ||
+            (null != deleted && deleted.includes(epoch, position)) ||
             (Entry.EPOCH_START == Entry.templateId(buffer, offset) && epoch == new EpochStartDecoder()
                 .wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()).previousEpoch()));
     }

@@ -1,13 +1,15 @@
 package io.belay.fanout;
 
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
-
+import io.belay.fanout.internal.DeletedEntries;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
+import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
 import io.belay.support.api.Internal;
+
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
 /** The log of a journal in this process: its fsynced entries, and the watermarks that its agents set. Not thread-safe. */
 @Internal
@@ -71,6 +73,16 @@ public final class JournalLog implements FollowedLog
     public long heartbeatCount()
     {
         return heartbeatCount.getAsLong();
+    }
+
+    /** Must be called on the journal's writer thread. */
+    @Override
+    public DeletedEntries deletedEntries(final long marketId)
+    {
+        final long position = journal.firstPosition(marketId) - 1;
+        final MarketHistory history = 0 == position ? null : journal.markets().get(marketId);
+
+        return null == history ? null : new DeletedEntries(position, journal.firstTxid(marketId) - 1, history.copy().chain());
     }
 
     @Override

@@ -75,6 +75,7 @@ final class LocalFrames implements FrameSource
         this.context = context;
         this.shared = shared;
         frames = new CommittedFrames(context.isWholeEntries);
+        frames.whenOvertaken(() -> log.skipDeletedFiles(frames.positions()));
         if (null != context.sleeper)
         {
             frames.limitReads(AGENT_READ_BYTES);
@@ -156,6 +157,7 @@ final class LocalFrames implements FrameSource
         CloseHelper.close(row);
         row = ReaderStatusWriter.create(nodes.driverDirectory(), context.name, live.nodeId(), frames.marketCount());
         row.reconnects(reconnectCount);
+        row.needsControlEntries(context.isWholeEntries);
         isAheadPublished = false;
         publishStatus(lastHeartbeatNs);
         row.publish();

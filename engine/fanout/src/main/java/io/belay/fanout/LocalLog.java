@@ -1,7 +1,6 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-
+import io.belay.fanout.internal.DeletedEntries;
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -12,11 +11,17 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
 import io.belay.journal.internal.IntactEntries;
 import io.belay.journal.internal.RetainedRange;
+import io.belay.journal.Markets;
+import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The log of a node on this machine. Entries are read from the ring in shared memory. If the ring has overwritten the next entry,
@@ -36,6 +41,7 @@ final class LocalLog implements FollowedLog
     private final Long2LongHashMap rows = new Long2LongHashMap(0);
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
     private final LongHashSet marketIds = new LongHashSet();
+    private Map<Long, DeletedEntries> deleted;
     private JournalReader reader;
     private long nextSequence;
     private boolean hasRecord;
@@ -59,6 +65,7 @@ final class LocalLog implements FollowedLog
         }
 
         nextSequence = live.appended() + 1;
+        deleted = readDeleted();
     }
 
     /** Moves the start back, if necessary, so that it includes a market's entry at the given position. */
@@ -118,6 +125,59 @@ final class LocalLog implements FollowedLog
     public long heartbeatCount()
     {
         return live.heartbeatCount();
+    }
+
+    @Override
+    public DeletedEntries deletedEntries(final long marketId)
+    {
+        return deleted.get(marketId);
+    }
+
+    private Map<Long, DeletedEntries> readDeleted()
+    {
+        final CycleSummary oldest = files.firstSequence() > 1 ? files.cycles().get(0).summary() : null;
+        if (null == oldest)
+        {
+            return Map.of();
+        }
+
+        final Markets markets = new Markets();
+        oldest.restore(markets);
+
+        return oldest.markets().stream().collect(Collectors.toMap(
+            CycleSummary.Market::marketId, (market) -> DeletedEntries.before(market, markets.get(market.marketId()).chain())));
+    }
+
+    /**
+     * Continues with the oldest file after retention has overtaken the reader. Returns false, and stays where it is, unless the
+     * deleted files are known to have no frame after the given positions.
+     */
+    boolean skipDeletedFiles(final Map<String, ReadPosition> positions)
+    {
+        try
+        {
+            files.refresh();
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+
+        deleted = readDeleted();
+        final boolean isNothingMissed = !deleted.isEmpty() && nextSequence < files.firstSequence() &&
+            positions.entrySet().stream().allMatch((market) ->
+            {
+                final DeletedEntries entries = deleted.get(MarketId.of(market.getKey()));
+
+                return null == entries || entries.txid() <= market.getValue().txid();
+            });
+        if (isNothingMissed)
+        {
+            closeReader();
+            nextSequence = files.firstSequence();
+        }
+
+        return isNothingMissed;
     }
 
     /** Returns whether the journal contains entries that have not been read. */

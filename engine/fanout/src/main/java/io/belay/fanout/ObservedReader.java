@@ -83,8 +83,48 @@ public record ObservedReader(
      */
     public static List<ObservedReader> in(final Path driverDirectory) throws IOException
     {
+        return observeAll(files(driverDirectory));
+    }
+
+    /**
+     * Like {@link #in}, but lists only the readers that fail if control entries after their position are deleted: those of whole
+     * entries, and those of version 0.3.0 or earlier. The position of each market is that of the first entry needed.
+     */
+    public static List<ObservedReader> needingControlEntries(final Path driverDirectory) throws IOException
+    {
         final List<ObservedReader> readers = new ArrayList<>();
         for (final Path file : files(driverDirectory))
+        {
+            final byte needs = needs(file);
+            final int step = ReaderStatusFile.NEEDS_NEXT_ENTRY == needs ? 1 : 0;
+            for (final ObservedReader reader : observeAll(ReaderStatusFile.NEEDS_NEXT_FRAME == needs ? List.of() : List.of(file)))
+            {
+                reader.markets.replaceAll((market) -> new Market(market.id, market.position + step, market.txid));
+                readers.add(reader);
+            }
+        }
+
+        return readers;
+    }
+
+    private static byte needs(final Path file)
+    {
+        try
+        {
+            final UnsafeBuffer header = read(file, 0);
+
+            return null == header ? ReaderStatusFile.NEEDS_LAST_ENTRY : header.getByte(ReaderStatusFile.NEEDS_OFFSET);
+        }
+        catch (final IOException ex)
+        {
+            return ReaderStatusFile.NEEDS_LAST_ENTRY;
+        }
+    }
+
+    private static List<ObservedReader> observeAll(final List<Path> files)
+    {
+        final List<ObservedReader> readers = new ArrayList<>();
+        for (final Path file : files)
         {
             ObservedReader reader = null;
             for (int i = 0; i < READ_ATTEMPTS_MAX && (null == reader || reader.markets.contains(null)); i++)

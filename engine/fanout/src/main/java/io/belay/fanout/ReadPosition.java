@@ -24,6 +24,9 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     /** The position before the oldest frame that is still retained, whose txid may be greater than 1. */
     public static final ReadPosition BEGINNING = new ReadPosition(0, 0, 0);
 
+    /** No frame has this timestamp. It survives storage and the wire protocol, and earlier versions ignore it. */
+    private static final long BEFORE_FIRST_HLC = 1;
+
     /** The default {@code toString} format of a record, which earlier versions produced. */
     private static final String RECORD_FORMAT = "^ReadPosition\\[epoch=(.*), position=(.*), txid=(.*)]$";
 
@@ -40,8 +43,9 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     }
 
     /**
-     * Returns the position from which a reader starts with the given frame. {@code before(1)} equals {@link #BEGINNING}, so it
-     * starts at the oldest retained frame and does not fail if retention has deleted txid 1.
+     * Returns the position from which a reader starts with the given frame. If retention has deleted that frame, the reader
+     * fails with {@link ReaderException.Code#RETIRED}. To start with the oldest retained frame, use {@link #BEGINNING}.
+     * {@code before(1)} differs from that only in {@link #hlc}, so store all four components.
      *
      * @param txid the first frame to deliver, at least 1.
      * @return a position that has only a txid.
@@ -54,7 +58,13 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
             throw new IllegalArgumentException("txids begin with 1, so there is no position before " + txid);
         }
 
-        return new ReadPosition(0, 0, txid - 1);
+        return new ReadPosition(0, 0, txid - 1, 1 == txid ? BEFORE_FIRST_HLC : 0);
+    }
+
+    /** Returns whether this is {@code before(1)}. */
+    boolean requiresFirstFrame()
+    {
+        return 0 == position && 0 == txid && BEFORE_FIRST_HLC == hlc;
     }
 
     /**
@@ -81,7 +91,8 @@ public record ReadPosition(long epoch, long position, long txid, long hlc)
     @Override
     public boolean equals(final Object other)
     {
-        return other instanceof ReadPosition that && epoch == that.epoch && position == that.position && txid == that.txid;
+        return other instanceof ReadPosition that && epoch == that.epoch && position == that.position && txid == that.txid &&
+            requiresFirstFrame() == that.requiresFirstFrame();
     }
 
     @Override

@@ -45,6 +45,14 @@ final class ReaderStatusFile
     static final int START_OFFSET = 64;
     /** A byte that is 1 if the reader can read stored batches. Earlier versions leave it 0. */
     static final int READS_BATCHES_OFFSET = 96;
+
+    /** A byte that says what the reader needs in order to continue: one of the following values. */
+    static final int NEEDS_OFFSET = 97;
+
+    /** Versions up to 0.3.0 may need the last entry that they have read, and all later ones. */
+    static final byte NEEDS_LAST_ENTRY = 0;
+    static final byte NEEDS_NEXT_FRAME = 1;
+    static final byte NEEDS_NEXT_ENTRY = 2;
     static final int NAME_OFFSET = 128;
     static final int ERROR_OFFSET = 384;
 

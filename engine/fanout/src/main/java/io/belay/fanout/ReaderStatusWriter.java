@@ -91,9 +91,16 @@ final class ReaderStatusWriter implements AutoCloseable
         buffer.putLong(ReaderStatusFile.NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(ReaderStatusFile.START_OFFSET, System.nanoTime(), LITTLE_ENDIAN);
         buffer.putByte(ReaderStatusFile.READS_BATCHES_OFFSET, (byte)1);
+        buffer.putByte(ReaderStatusFile.NEEDS_OFFSET, ReaderStatusFile.NEEDS_NEXT_FRAME);
         ReaderStatusFile.putText(buffer, ReaderStatusFile.NAME_OFFSET, ReaderStatusFile.ERROR_OFFSET, name);
 
         return new ReaderStatusWriter(file, lock, buffer, name);
+    }
+
+    void needsControlEntries(final boolean isNeeded)
+    {
+        buffer.putByte(ReaderStatusFile.NEEDS_OFFSET,
+            isNeeded ? ReaderStatusFile.NEEDS_NEXT_ENTRY : ReaderStatusFile.NEEDS_NEXT_FRAME);
     }
 
     private static void warnNotPublished(final String name, final Path file, final IOException cause)

@@ -56,6 +56,7 @@ public final class RemoteFrames
     private static final long NO_SESSION = 0;
     private static final byte[] PROBE_BYTES = PROBE.getBytes(StandardCharsets.UTF_8);
     private static final int LOOK_AHEAD_MESSAGES = 4;
+    private static final int FIRST_FRAME_ATTEMPTS = 3;
 
     private final BelayReader.Context context;
     private final List<ServerConnection> servers;
@@ -84,6 +85,7 @@ public final class RemoteFrames
     /** Whether the last poll has left a frame in the stream. */
     private boolean hasUndelivered;
     private boolean hasFeatures;
+    private int missingFirstFrameCount;
     private boolean serverReportsLag;
     private int source;
     private long session;
@@ -434,6 +436,12 @@ public final class RemoteFrames
             return true;
         }
 
+        if (0 == current.position && Entry.txidBefore(buffer, offset) > 0 && current.position().requiresFirstFrame())
+        {
+            onFirstFrameMissing(current.name, Entry.txidBefore(buffer, offset) + 1);
+            return true;
+        }
+
         hasUndelivered = true; // Remains set if the handler refuses the frame or throws.
         handler.onFrame(frame.wrap(current.name, buffer, offset, length));
         if (frame.isRefused())
@@ -455,6 +463,16 @@ public final class RemoteFrames
         sessionFrameCount++;
 
         return true;
+    }
+
+    /** Either messages were lost, or the server is of version 0.3.0 or earlier and starts with its oldest frame. */
+    private void onFirstFrameMissing(final String market, final long nextTxid)
+    {
+        startSession(clock.nanoTime());
+        if (0 == ++missingFirstFrameCount % FIRST_FRAME_ATTEMPTS)
+        {
+            end = FollowedMarket.retired(market, "txid 1", nextTxid);
+        }
     }
 
     private boolean isNext(final MarketCursor current, final DirectBuffer buffer, final int offset)

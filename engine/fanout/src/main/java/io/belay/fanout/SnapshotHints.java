@@ -1,13 +1,14 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
-
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
 import io.belay.wire.MarketId;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 
 /** Extends a RETIRED error with the snapshots from which the reader could resume. */
 final class SnapshotHints
@@ -28,7 +29,7 @@ final class SnapshotHints
         for (final Map.Entry<String, ReadPosition> market : positions.entrySet())
         {
             final StoredSnapshot newest = count < NAMED_MAX ? newest(files, market.getKey()) : null;
-            if (null != newest && newest.txid() > market.getValue().txid())
+            if (null != newest && newest.txid() > market.getValue().txid() && !PlaceholderSnapshot.isPlaceholder(newest.sha256()))
             {
                 message.append(". The newest snapshot of '").append(market.getKey()).append("' is as of txid ")
                     .append(newest.txid()).append(": 'belay restore ").append(nodeDirectory).append(" --market ")

@@ -1,22 +1,29 @@
 package io.belay.fanout;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.fail;
+import io.belay.fanout.internal.DeletedEntries;
+import io.belay.journal.EpochChain;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotHead;
+import io.belay.journal.tools.WalEntries;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-import io.belay.journal.tools.WalEntries;
-import io.belay.wire.Entry;
-import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 class FollowedMarketTest
 {
@@ -504,5 +511,62 @@ class FollowedMarketTest
         take(log.frame("d"));
         commit(5);
         assertEquals(List.of("4 d"), deliver());
+    }
+
+    /** Returns a history with a frame at position 2, followed by three epochs without frames. */
+    private MarketHistory idleHistory()
+    {
+        final MarketHistory history = new MarketHistory(MarketId.of(MARKET));
+        for (int position = 1; position <= 5; position++)
+        {
+            final WalEntries entry = 2 == position ? log.frame("a") : log.epochStart(ALPHA);
+            history.onEntry(Entry.templateId(entry.buffer(), 0), entry.buffer(), 0);
+        }
+
+        return history;
+    }
+
+    @Test
+    void shouldNotCrossDeletedEpochsFromAnotherHistory()
+    {
+        final EpochChain chain = idleHistory().chain();
+        followed.begin(new ReadPosition(chain.epoch(0) + 1, 2, 1));
+        followed.onDeleted(new DeletedEntries(5, 1, chain));
+        assertFalse(followed.isMatched());
+        take(log.frame("b"));
+        commit(6);
+
+        assertEquals(ReaderException.Code.RETIRED, refusal().code());
+    }
+
+    @Test
+    void shouldFailBeforeDeletedFirstFrameWithOrWithoutLaterEntries()
+    {
+        final ReadPosition stored = ReadPosition.parse(ReadPosition.before(1).toString());
+        assertNotEquals(ReadPosition.BEGINNING, stored);
+        followed.begin(stored);
+        followed.onDeleted(new DeletedEntries(5, 1, idleHistory().chain()));
+        followed.sampleWatermarks(5, 1, 0);
+        followed.applyWatermarks();
+        assertEquals(ReaderException.Code.RETIRED, refusal().code());
+
+        followed.begin(followed.position());
+        take(log.frame("b"));
+        commit(6);
+        assertEquals(ReaderException.Code.RETIRED, refusal().code());
+    }
+
+    @Test
+    void shouldKeepBufferedFrameWhenABaseReplacesOnlyControlEntries()
+    {
+        final WalEntries before = new WalEntries(MARKET);
+        take(before.epochStart(ALPHA));
+        take(before.frame("a"));
+        final ExpandableArrayBuffer base = new ExpandableArrayBuffer();
+        followed.onEntry(base, 0, SnapshotHead.ofEntries(idleHistory(), 5, 1, 1).encodeBase(base, 1 << 16));
+        take(log.frame("b"));
+        commit(6);
+
+        assertEquals(List.of("1 a", "2 b"), deliver());
     }
 }

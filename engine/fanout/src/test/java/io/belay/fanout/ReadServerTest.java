@@ -38,6 +38,7 @@ class ReadServerTest
     private long nextSession = 100;
     private int nextReader = 1;
     private ReaderException refusal;
+    private boolean isOldServer;
     private ReadServer server;
     private InboundStream answers;
 
@@ -48,7 +49,7 @@ class ReadServerTest
             throw refusal;
         }
 
-        return new FakeFrames(log, BTC, wanted);
+        return new FakeFrames(log, BTC, isOldServer ? new BelayReader.Context() : wanted);
     }
 
     @BeforeEach
@@ -523,5 +524,18 @@ class ReadServerTest
 
         assertEquals(1, errors.size());
         assertTrue(errors.get(0).getMessage().contains("malformed message"));
+    }
+
+    /** Servers up to 0.3.0 take that position for the oldest retained frame. */
+    @Test
+    void shouldFailBeforeDeletedFirstFrameAlsoAtAnOldServer()
+    {
+        log.add(btc.at(1, 7, btc.epoch(), btc.hlc()).frame("eighth"));
+        append("ninth");
+        isOldServer = true;
+        final RemoteFrames reader = reader(new BelayReader.Context().positions(Map.of(BTC, ReadPosition.before(1))));
+
+        assertEquals(ReaderException.Code.RETIRED, assertThrows(ReaderException.class, () -> run(reader, 2_000)).code());
+        assertEquals(List.of(), read);
     }
 }

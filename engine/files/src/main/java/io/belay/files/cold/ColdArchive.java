@@ -29,7 +29,7 @@ public final class ColdArchive implements Archive
     public Entries open(final String market, final ReadPosition from) throws IOException
     {
         final ColdHistory history = new ColdHistory(store, ObjectName.list(store, MarketId.of(market), 0));
-        final boolean isFromBeginning = 0 == from.position() && 0 == from.txid();
+        final boolean isFromBeginning = 0 == from.position() && 0 == from.txid() && !ReadPosition.before(1).equals(from);
         for (final ColdHistory.Run run : history.runs())
         {
             final ColdHistory.Piece piece = isFromBeginning ? null : history.firstPiece(run, (head) ->

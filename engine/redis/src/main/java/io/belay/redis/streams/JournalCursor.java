@@ -39,8 +39,8 @@ final class JournalCursor implements AutoCloseable
     {
         this.market = market;
         nextTxid = txid;
-        reader = source.open(
-            (context) -> context.markets(market).polled(true).positions(Map.of(market, ReadPosition.before(txid))));
+        final ReadPosition start = 1 == txid ? ReadPosition.BEGINNING : ReadPosition.before(txid);
+        reader = source.open((context) -> context.markets(market).polled(true).positions(Map.of(market, start)));
     }
 
     private void onFrame(final CommittedFrame frame)

@@ -104,7 +104,8 @@ final class MarketTails implements AutoCloseable
         final Map<String, ReadPosition> starts = new HashMap<>();
         try (BelayReader probe = source.open((context) -> context.markets(markets).polled(true).liveOnly(true)))
         {
-            probe.positions().forEach((market, end) -> starts.put(market, ReadPosition.before(end.txid() + 1)));
+            // A node that has just started reports txid 0, whatever retention has deleted.
+            probe.positions().forEach((market, end) -> starts.put(market, new ReadPosition(0, 0, end.txid())));
         }
 
         starts.forEach((market, start) -> tails.put(market, new MarketTail(market, start.txid())));
