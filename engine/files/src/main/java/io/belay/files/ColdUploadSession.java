@@ -215,8 +215,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
             }
 
             worker.log("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
-                "Unless the other node's process uploads them, a rebuild needs a new snapshot. Increase " +
-                "belay.readers.keep.bytes to retain entries longer");
+                "If they include frames that the other node's process does not upload, a rebuild needs a new snapshot. " +
+                "Increase belay.readers.keep.bytes to retain entries longer");
 
             return true;
         }

@@ -1,5 +1,7 @@
 package io.belay.files.cold;
 
+import java.util.Set;
+
 /**
  * The settings for writing markets to a cold tier.
  *
@@ -11,11 +13,25 @@ package io.belay.files.cold;
  * @param snapshotsKept    how many of a market's newest snapshots are retained, with all entries after them; 0 disables deletion.
  * @param keepMs           the period within which a market can be rebuilt to any point in time, however many snapshots that
  *                         requires; 0 for none.
+ * @param plainStreams     the markets without snapshots, whose segments are deleted once they are older than {@code keepMs}.
  */
-public record ColdConfig(int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs)
+public record ColdConfig(
+    int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs, Set<String> plainStreams)
 {
     /** The maximum number of entries in a segment, fixed by the storage format. */
     public static final int SEGMENT_POSITIONS = 65_536;
+
+    /** Creates a configuration without plain streams. */
+    public ColdConfig(
+        final int segmentPositions, final long segmentBytes, final long intervalNs, final int snapshotsKept, final long keepMs)
+    {
+        this(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, Set.of());
+    }
+
+    public ColdConfig withPlainStreams(final Set<String> markets)
+    {
+        return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, markets);
+    }
 
     /** Returns a configuration with the segment boundaries of the storage format. */
     public static ColdConfig of(final long intervalNs, final int snapshotsKept, final long keepMs)

@@ -62,6 +62,10 @@ public final class ColdMarketWriter implements AutoCloseable
     private final String market;
     private final long marketId;
     private final ColdSnapshots snapshots;
+    private final ColdBases bases;
+
+    /** Null unless the market is a plain stream, in which case the node's snapshots are ignored. */
+    private final StreamExpiry expiry;
     private final Deque<PendingSegment> finished = new ArrayDeque<>();
     /** The epochs, each keyed by the first position known to belong to it. */
     private final NavigableMap<Long, Long> epochs = new TreeMap<>();
@@ -72,6 +76,10 @@ public final class ColdMarketWriter implements AutoCloseable
     private PendingSegment open;
     /** The position after which this writer started. See {@link UploadProgress#start}. */
     private long start;
+
+    /** The first position that this writer was given, if it continues no stored object; otherwise 0. */
+    private long nodeStart;
+    private long expiryCheckedTo;
     private long origin;
     private boolean isOriginStored;
     private long position;
@@ -97,7 +105,9 @@ public final class ColdMarketWriter implements AutoCloseable
         config = target.config();
         store = target.store();
         marketId = MarketId.of(market);
-        snapshots = new ColdSnapshots(target, marketId);
+        bases = new ColdBases(target, marketId);
+        snapshots = new ColdSnapshots(target, bases, marketId);
+        expiry = config.plainStreams().contains(market) ? new StreamExpiry(target, bases, marketId) : null;
     }
 
     /**
@@ -128,6 +138,7 @@ public final class ColdMarketWriter implements AutoCloseable
         {
             load(usable, nowNs);
             start = position;
+            nodeStart = 0;
         }
     }
 
@@ -154,7 +165,7 @@ public final class ColdMarketWriter implements AutoCloseable
         if (0 != origin)
         {
             storeOrigin();
-            snapshots.repair(names, storedPosition);
+            snapshots.repair(names, null == expiry ? storedPosition : 0);
         }
     }
 
@@ -173,6 +184,7 @@ public final class ColdMarketWriter implements AutoCloseable
         }
 
         origin = originOf(node);
+        bases.reset(node.chain());
         resumedEpoch = node.lastEpoch();
         for (int i = 1; i < node.chain().size(); i++)
         {
@@ -385,7 +397,14 @@ public final class ColdMarketWriter implements AutoCloseable
         final PendingSegment segment = null == open ? new PendingSegment(next, target.spools().get()) : open;
         segment.add(entry, previous, nowNs, config.intervalNs() / STEPS);
         start = 0 == position ? next - 1 : start;
+        nodeStart = 0 == position ? next : nodeStart;
         open = segment;
+        bases.onEntry(entry);
+        if (null != expiry)
+        {
+            expiry.onEntry(entry);
+        }
+
         advance(next, Entry.epoch(entry, 0), Entry.lastTxid(entry, 0), Entry.hlc(entry, 0));
         if (Entry.SNAPSHOT_MARK == Entry.templateId(entry, 0) && !isRepair)
         {
@@ -460,8 +479,8 @@ public final class ColdMarketWriter implements AutoCloseable
             isListingDue = writeSegment(finished.getFirst(), nowNs, delayNs);
         }
 
-        final StoredSnapshot snapshot =
-            finished.isEmpty() && 0 != position ? snapshots.due(position, nowNs, delayNs, partialDelayNs / STEPS) : null;
+        final StoredSnapshot snapshot = finished.isEmpty() && 0 != position && null == expiry ?
+            snapshots.due(position, nowNs, delayNs, partialDelayNs / STEPS) : null;
         final boolean isSnapshotDue = null != snapshot;
         if (finished.isEmpty() && null != open && storedTo < position &&
             (isSnapshotDue || isOverdue(open, nowNs, partialDelayNs)))
@@ -472,6 +491,12 @@ public final class ColdMarketWriter implements AutoCloseable
         if (isSnapshotDue)
         {
             snapshots.write(snapshot, epoch, null == open ? position : open.first, nowNs);
+        }
+
+        if (null != expiry && !isRepair && finished.isEmpty() && storedTo > expiryCheckedTo)
+        {
+            expiry.doWork(epoch, null == open ? position : open.first, nodeStart);
+            expiryCheckedTo = storedTo;
         }
     }
 
@@ -491,7 +516,8 @@ public final class ColdMarketWriter implements AutoCloseable
         final ObjectName name =
             new ObjectName(ObjectName.Kind.SEGMENT, marketId, segment.first, segment.last, epochAt(segment.last));
         final List<ObjectName> names = listFor(segment);
-        final boolean isStored = snapshots.isPruned(name, names, epochEnds.getOrDefault(name.epoch(), Long.MAX_VALUE)) ||
+        final boolean isStored =
+            (null == expiry && snapshots.isPruned(name, names, epochEnds.getOrDefault(name.epoch(), Long.MAX_VALUE))) ||
             names.stream().anyMatch((other) ->
                 name.kind() == other.kind() && other.first() <= name.first() && other.last() == name.last() &&
                 isInOwnHistory(other));

@@ -1,17 +1,19 @@
 package io.belay.files.cold;
 
+import io.belay.clock.Hlc;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.StoredSnapshot;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.belay.clock.Hlc;
-import io.belay.files.segment.ObjectName;
-import io.belay.journal.StoredSnapshot;
 
 /** Uploads a market's newest snapshot to the cold tier, and prunes the objects that retention no longer requires. */
 final class ColdSnapshots
 {
     private final ColdTarget target;
+    private final ColdBases bases;
     private final long marketId;
     /** The position of the newest snapshot recorded in the market's log while it is not known to be uploaded; otherwise 0. */
     private long pendingPosition;
@@ -19,8 +21,9 @@ final class ColdSnapshots
     private long storedPosition;
     private boolean isAwaitingFile;
 
-    ColdSnapshots(final ColdTarget target, final long marketId)
+    ColdSnapshots(final ColdTarget target, final ColdBases bases, final long marketId)
     {
+        this.bases = bases;
         this.target = target;
         this.marketId = marketId;
     }
@@ -72,6 +75,7 @@ final class ColdSnapshots
             names.sort(ObjectName.ORDER);
         }
 
+        moveAcrossGap(newest, names);
         prune(names, epoch, openFrom);
         storedPosition = newest.position();
         pendingPosition = storedPosition >= pendingPosition ? 0 : pendingPosition;
@@ -85,6 +89,28 @@ final class ColdSnapshots
         if (null != newest && newest.position() <= storedTo && !names.contains(nameOf(newest)))
         {
             upload(newest);
+        }
+
+        if (null != newest && newest.position() <= storedTo)
+        {
+            moveAcrossGap(newest, names);
+        }
+    }
+
+    /** Retention does not keep the control entries after an idle market's snapshot, so the cold tier may never get them. */
+    private void moveAcrossGap(final StoredSnapshot newest, final List<ObjectName> names) throws IOException
+    {
+        long end = newest.position();
+        for (final ObjectName name : names.stream().filter(ObjectName::hasEntries).toList())
+        {
+            if (name.first() > end + 1)
+            {
+                final ColdHistory history = new ColdHistory(target.store(), names);
+                bases.moveSnapshot(newest, nameOf(newest), history);
+                return;
+            }
+
+            end = Math.max(end, name.last());
         }
     }
 
@@ -108,15 +134,12 @@ final class ColdSnapshots
      */
     private void prune(final List<ObjectName> names, final long epoch, final long openFrom) throws IOException
     {
-        final List<HistoryBranch> branches = target.config().mayDelete() ? HistoryBranch.all(target.store(), names) : List.of();
-        if (branches.isEmpty() || branches.stream().skip(1).anyMatch((branch) -> !branch.isAbandoned()) ||
-            names.stream().anyMatch((name) -> ObjectName.Kind.ORIGIN != name.kind() && name.epoch() > epoch) ||
-            branches.get(0).end().epoch() != epoch)
+        final ColdHistory history = target.config().mayDelete() ? uncontestedHistory(target.store(), names, epoch) : null;
+        if (null == history)
         {
             return;
         }
 
-        final ColdHistory history = branches.get(0).history();
         final ObjectName base = oldestRetained(history.snapshots(history.runs().get(history.runs().size() - 1)));
         final long oldest = null == base ? 0 : base.last();
         final List<ObjectName> expired = names.stream().filter((name) ->
@@ -166,6 +189,21 @@ final class ColdSnapshots
         }
 
         return high < 0 ? null : snapshots.get(high);
+    }
+
+    /** Returns the history that ends in an epoch, or null if there is a higher epoch or a competing history. */
+    static ColdHistory uncontestedHistory(final SegmentStore store, final List<ObjectName> names, final long epoch)
+        throws IOException
+    {
+        final List<HistoryBranch> branches = HistoryBranch.all(store, names);
+        if (branches.isEmpty() || branches.stream().skip(1).anyMatch((branch) -> !branch.isAbandoned()) ||
+            names.stream().anyMatch((name) -> ObjectName.Kind.ORIGIN != name.kind() && name.epoch() > epoch) ||
+            branches.get(0).end().epoch() != epoch)
+        {
+            return null;
+        }
+
+        return branches.get(0).history();
     }
 
     private long timeMs(final ObjectName snapshot) throws IOException

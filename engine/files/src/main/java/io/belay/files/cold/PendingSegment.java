@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PendingSegment implements AutoCloseable
 {
     /** An owner sets the timestamp upper bound between 1 s and this far ahead of its clock. */
-    private static final long CEILING_AHEAD_MS_MAX = 3_000;
+    static final long CEILING_AHEAD_MS_MAX = 3_000;
     private static final long UNDATED = -1;
 
     final long first;

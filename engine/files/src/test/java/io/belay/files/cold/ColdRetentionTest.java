@@ -1,8 +1,11 @@
 package io.belay.files.cold;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.clock.Hlc;
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.wire.Entry;
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,11 +14,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-import io.belay.clock.Hlc;
-import io.belay.files.segment.CorruptObjectException;
-import io.belay.files.store.SegmentStore;
-import io.belay.wire.Entry;
-import org.junit.jupiter.api.Test;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** What the writers delete, and how they behave if deletion is forbidden. */
 class ColdRetentionTest extends ColdRig
@@ -136,5 +139,80 @@ class ColdRetentionTest extends ColdRig
         corrupt.add(object("17-32.segment"));
 
         return node;
+    }
+
+    private void declareStream(final int snapshotsKept, final long keepMs)
+    {
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, snapshotsKept, keepMs, Set.of(MarketHistoryFixture.MARKET));
+    }
+
+    @Test
+    void shouldExpireNothingUnlessAStreamHasAWindowAndMayDelete() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(60);
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 2, 1_000);
+        write(node);
+        declareStream(1, 0);
+        write(node.to(70).snapshot());
+        declareStream(0, 1_000);
+        write(node.to(90));
+
+        assertRebuilt(node, 1);
+    }
+
+    @Test
+    void shouldExpireAStreamByAgeAlsoWhenItBecomesIdle() throws IOException
+    {
+        declareStream(2, 30_000);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(10);
+        final ColdMarketWriter writer = resume(node);
+        flush(writer, node.handOver(2).to(45));
+        assertRebuilt(node, 1);
+
+        flush(writer, node.to(70));
+        assertEquals("32-32.snapshot 33-48.segment 49-64.segment 65-70.rest", stored());
+        assertRebuilt(node, 33);
+        assertEquals(2, new SnapshotObject(store, ObjectName.parse(object("32-32.snapshot"))).head.chain().size());
+
+        write(node.raiseCeiling(Hlc.millis(node.history.lastHlc()) + 60_000));
+        assertRebuilt(node, 65);
+    }
+
+    @Test
+    void shouldStartAStreamAfterRetentionButCoverNoLaterGapUntilItExpires() throws IOException
+    {
+        declareStream(2, 100_000);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(40);
+        writeAfterRetention(node, 20);
+        assertRebuilt(node, 20);
+
+        final ColdMarketWriter writer = writeAfterRetention(node.to(145), 50);
+        assertTrue(plan(ALL).failureReason().contains("positions 41 to 49 are missing"), this::stored);
+
+        flush(writer, node.to(158));
+        assertRebuilt(node, 50);
+    }
+
+    @Test
+    void shouldMoveASnapshotAcrossMissingControlEntriesButNotAcrossAFrame() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(5).snapshot().handOver(2).handOver(1).to(14);
+        writeAfterRetention(node, 12);
+        assertNotNull(plan(ALL).failureReason());
+
+        store.objects.clear();
+        writeAfterRetention(node, 10);
+        assertRebuilt(node, 10);
+        ObjectCheck.readAll(store, ObjectName.parse(object("9-9.snapshot")));
+        assertEquals("state 5", new String(plan(ALL).openState().readAllBytes(), UTF_8));
+    }
+
+    private ColdMarketWriter writeAfterRetention(final MarketHistoryFixture node, final long first) throws IOException
+    {
+        final ColdMarketWriter writer = writer(node);
+        writer.resume(node.history, true, nowNs);
+        feed(writer, node.entries(first, node.last())).flush(nowNs);
+
+        return writer;
     }
 }
