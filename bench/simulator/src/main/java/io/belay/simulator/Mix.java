@@ -76,11 +76,13 @@ enum Mix
     /** Like ARBITER, with a state machine as in RUNNER. */
     RUNNER_ARBITER(2),
     /** Like CHANGES, but entries become unreadable on both nodes, which repair each other. */
-    REPAIRS(2);
+    REPAIRS(2),
+    /** Like SNAPSHOTS, but the markets are plain streams with an age limit: retention deletes any committed frame. */
+    STREAMS(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
-        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner() && REPAIRS != mix).toList();
+        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner() && REPAIRS != mix && STREAMS != mix).toList();
 
     final int nodeCount;
 
@@ -182,7 +184,7 @@ enum Mix
 
     boolean storesSnapshots()
     {
-        return SNAPSHOTS == this || BACKUPS == this;
+        return SNAPSHOTS == this || BACKUPS == this || STREAMS == this;
     }
 
     /** Returns the default mix of a seed. FILES is excluded because it is slow, and others to keep existing seeds stable. */

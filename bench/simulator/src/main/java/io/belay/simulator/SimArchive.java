@@ -1,15 +1,16 @@
 package io.belay.simulator;
 
-import java.util.Arrays;
-import java.util.List;
-
 import io.belay.journal.FileSnapshotStore;
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotReader;
 import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.client.SnapshotCode;
 import io.belay.sbe.client.SnapshotPutAnswerDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Models the applications that store snapshots: an application's state after a txid is a function of the frames up to it. Checks
@@ -72,6 +73,16 @@ final class SimArchive
         Property.S13.check(snapshot.txid() <= committed.size(),
             () -> node + " has a snapshot of " + market + " as of txid " + snapshot.txid() + ", which is not committed");
         final SimEntry last = committed.get((int)snapshot.txid() - 1);
+        if (Mix.STREAMS == world.mix())
+        {
+            final boolean isBeforeNextFrame =
+                snapshot.txid() == committed.size() || snapshot.position() < committed.get((int)snapshot.txid()).position;
+            Property.S13.check(
+                PlaceholderSnapshot.isPlaceholder(snapshot.sha256()) && last.position <= snapshot.position() && isBeforeNextFrame,
+                () -> node + " has " + snapshot + " of a plain stream, which is not a placeholder after " + last);
+            return;
+        }
+
         Property.S13.check(last.position == snapshot.position() && last.epoch == snapshot.epoch(),
             () -> node + " has a snapshot as of " + last + ", but records it at position " + snapshot.position());
 

@@ -1,9 +1,8 @@
 package io.belay.simulator;
 
-import java.util.Arrays;
-import java.util.List;
-
 import io.belay.journal.MarketHistory;
+import io.belay.journal.PlaceholderSnapshot;
+import io.belay.journal.SnapshotHeadCodec;
 import io.belay.sbe.wal.EpochStartDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
 import io.belay.wire.Crc32c;
@@ -11,6 +10,9 @@ import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * An entry observed on the wire or in a journal.
@@ -133,6 +135,12 @@ final class SimEntry
         history.onEntry(templateId, new UnsafeBuffer(bytes), 0);
 
         return history;
+    }
+
+    /** For a history base, returns whether its snapshot is a placeholder. */
+    boolean isPlaceholder()
+    {
+        return PlaceholderSnapshot.isPlaceholder(SnapshotHeadCodec.decodeBase(new UnsafeBuffer(bytes), 0).sha256());
     }
 
     byte[] payload()

@@ -1,11 +1,12 @@
 package io.belay.simulator;
 
-import java.util.Map;
-
 import io.belay.fanout.CommittedFrames;
 import io.belay.fanout.JournalLog;
 import io.belay.fanout.ReadPosition;
+import io.belay.journal.MemoryJournal;
 import io.belay.wire.MarketId;
+
+import java.util.Map;
 
 /**
  * A typical user's reader: it is slow, switches between nodes, and resumes from its positions alone.
@@ -54,6 +55,21 @@ final class SimFollower extends SimReader
         }
 
         return new JournalLog(node.disk.journal(), node::marks, node::beats, from);
+    }
+
+    @Override
+    boolean isRetiredJustified(final String market)
+    {
+        if (market.isEmpty())
+        {
+            return true;
+        }
+
+        final long marketId = MarketId.of(market);
+        final MemoryJournal journal = node.disk.journal();
+        final long deletedTxid = Math.max(journal.firstTxid(marketId) - 1, journal.markets().get(marketId).chain().baseTxid());
+
+        return frames.positions().get(market).txid() < deletedTxid;
     }
 
     @Override

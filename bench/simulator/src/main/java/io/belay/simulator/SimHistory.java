@@ -1,11 +1,5 @@
 package io.belay.simulator;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
-
 import io.belay.clock.Hlc;
 import io.belay.journal.EpochChain;
 import io.belay.journal.Journal;
@@ -14,6 +8,13 @@ import io.belay.wire.Epoch;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The durable contents of one disk, read incrementally from its journal. Invariants: positions and txids have no gaps, timestamps
@@ -290,9 +291,11 @@ final class SimHistory
 
         final SimEntry last = covered.get(covered.size() - 1);
         // A summary of control entries may replace no frame.
-        final boolean hasFrames = live.frames.size() >= base.txid &&
-            covered.stream().filter(SimEntry::isFrame).toList().equals(live.frames.subList(0, (int)base.txid));
-        Property.S13.check((hasFrames || (last.isFrame() && last.txid == base.txid)) && last.position == base.position,
+        final List<SimEntry> frames = covered.stream().filter(SimEntry::isFrame).toList();
+        final boolean hasFrames = live.frames.size() >= frames.size() &&
+            IntStream.range(0, frames.size()).allMatch((i) -> frames.get(i).isSame(live.frames.get(i)));
+        Property.S13.check(
+            (hasFrames || last.isFrame() || base.isPlaceholder()) && frames.size() == base.txid && last.position == base.position,
             () -> name + " continues from " + base + ", but the entry at that position is " + last);
         final List<SimEntry> dead = new ArrayList<>(live.entries);
         dead.removeAll(covered);

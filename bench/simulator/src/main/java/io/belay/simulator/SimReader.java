@@ -40,6 +40,12 @@ abstract class SimReader
     /** Runs one duty cycle, which reads through {@link #readFrom}. */
     abstract void read();
 
+    /** Returns whether the node lacks something that this reader needs in a market, which is empty if it is unknown. */
+    boolean isRetiredJustified(final String market)
+    {
+        return true;
+    }
+
     /** Injects the faults of one step. */
     void disturb()
     {
@@ -94,6 +100,7 @@ abstract class SimReader
         {
             Property.S17.check(ReaderException.Code.RETIRED == ex.code(), () -> node + " reports to its reader: " +
                 ex.getMessage());
+            Property.S17.check(isRetiredJustified(ex.market()), () -> "a reader has missed no frame, but: " + ex.getMessage());
             begin();
 
             return false;

@@ -100,6 +100,11 @@ final class SimRestoreDrill
 
     private boolean areOnBothDisks()
     {
+        if (Mix.STREAMS == world.mix())
+        {
+            return true; // The uploads are refused.
+        }
+
         for (final SimMarket market : world.ledger().markets())
         {
             for (final SimNode node : world.nodes())

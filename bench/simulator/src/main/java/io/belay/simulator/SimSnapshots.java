@@ -42,6 +42,11 @@ final class SimSnapshots
     {
         replication.enableSnapshots(store, world::wallMs, (sequence) -> neededSequence = sequence, this::onNewest);
         agent = replication.snapshots();
+        if (Mix.STREAMS == world.mix())
+        {
+            world.markets().forEach((market) -> agent.addPlainStream(market.marketId()));
+            replication.owner().ceilingRenewalTimer().renewAllForAgeLimit(1);
+        }
     }
 
     SnapshotAgent agent()
@@ -137,13 +142,18 @@ final class SimSnapshots
             reader.poll((sequence, buffer, offset, length) ->
             {
                 first[0] = Entry.WAL_FRAME == Entry.templateId(buffer, offset) &&
-                    null == newest(Entry.marketId(buffer, offset)) ? sequence : Long.MAX_VALUE;
+                    isNeeded(Entry.marketId(buffer, offset), Entry.txid(buffer, offset)) ? sequence : Long.MAX_VALUE;
 
                 return Long.MAX_VALUE == first[0];
             }, Integer.MAX_VALUE);
         }
 
         return first[0];
+    }
+
+    private boolean isNeeded(final long marketId, final long txid)
+    {
+        return Mix.STREAMS == world.mix() ? txid > node.marks(marketId).committedTxid() : null == newest(marketId);
     }
 
     void close()

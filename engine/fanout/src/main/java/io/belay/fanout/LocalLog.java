@@ -133,9 +133,11 @@ final class LocalLog implements FollowedLog
         return deleted.get(marketId);
     }
 
-    private Map<Long, DeletedEntries> readDeleted()
+    private Map<Long, DeletedEntries> readDeleted() throws IOException
     {
-        final CycleSummary oldest = files.firstSequence() > 1 ? files.cycles().get(0).summary() : null;
+        // A file that is lost, and not deleted by retention, may yet be repaired.
+        final boolean isRetired = files.firstSequence() > 1 && RetainedRange.firstSequence(files) == files.firstSequence();
+        final CycleSummary oldest = isRetired ? files.cycles().get(0).summary() : null;
         if (null == oldest)
         {
             return Map.of();
@@ -157,13 +159,13 @@ final class LocalLog implements FollowedLog
         try
         {
             files.refresh();
+            deleted = readDeleted();
         }
         catch (final IOException ex)
         {
             return false;
         }
 
-        deleted = readDeleted();
         final boolean isNothingMissed = !deleted.isEmpty() && nextSequence < files.firstSequence() &&
             positions.entrySet().stream().allMatch((market) ->
             {

@@ -1,19 +1,10 @@
 package io.belay.node;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-
 import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
+import io.belay.files.cold.ColdConfig;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.SnapshotConfig;
@@ -34,6 +25,16 @@ import io.belay.transport.internal.DatagramSize;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does
@@ -107,6 +108,8 @@ import org.agrona.SystemUtil;
  *                            ({@code belay.kv.NAME.lease.reads}; default true).
  * @param scrubIntervalMs     the time between the starts of two passes that verify all sealed files and snapshots
  *                            ({@code belay.journal.scrub.interval}; default 7 days).
+ * @param plainStreams        the markets that have no snapshots ({@code belay.market.NAME.snapshots=NONE}; none by default).
+ * @param coldKeepMs          the age at which their backups expire; 0 for never ({@code belay.files.cold.keep}; default 0).
  */
 @PublicApi
 public record NodeConfig(
@@ -145,7 +148,9 @@ public record NodeConfig(
     CoordinatorConfig coordinator,
     boolean hasColdTier,
     Map<String, Boolean> leaseReads,
-    long scrubIntervalMs)
+    long scrubIntervalMs,
+    Set<String> plainStreams,
+    long coldKeepMs)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -155,7 +160,7 @@ public record NodeConfig(
     public static final String FAILOVER_AFTER = "failover.after";
     public static final String REPLACE_AFTER = "replace.after";
     public static final List<String> MARKET_KEYS =
-        List.of("owner", "standby", "w", STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER);
+        List.of("owner", "standby", "w", STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER, "snapshots");
     private static final long MS = 1_000_000L;
     private static final long HOUR_NS = 3_600_000L * MS;
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
@@ -282,7 +287,7 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7));
+            TimeUnit.DAYS.toMillis(7), Set.of(), 0);
     }
 
     /**
@@ -321,10 +326,12 @@ public record NodeConfig(
             settings.setDefault("belay.append.gather", "500us", "profile " + profile);
         }
 
+        final List<MarketDefinition> markets = markets(settings, nodes);
+        final ColdConfig cold = new FilesKeys(settings).cold();
         final NodeConfig config = new NodeConfig(
             self,
             nodes,
-            markets(settings, nodes),
+            markets,
             settings.path("belay.dir"),
             settings.aeron(),
             settings.flag("belay.driver.embedded", false),
@@ -358,10 +365,11 @@ public record NodeConfig(
             CoordinatorConfig.embedded(settings, settings.path("belay.dir")),
             !settings.text(FilesKeys.COLD, "").isEmpty(),
             new KvKeys(settings).leaseReads(),
-            settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS);
+            settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS,
+            cold.plainStreams(),
+            cold.keepMs());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
-        FilesKeys.check(settings);
         RedisKeys.check(settings);
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.

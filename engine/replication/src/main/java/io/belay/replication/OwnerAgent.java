@@ -390,7 +390,8 @@ public final class OwnerAgent implements Agent
         }
 
         commands.step();
-        final int renewed = ceilingRenewalTimer.pollRequest() ? markets.renewIdleCeilings(nowNs) : 0;
+        final int renewed = !ceilingRenewalTimer.pollRequest() ? 0 :
+            markets.renewIdleCeilings(nowNs) + (ceilingRenewalTimer.pollAllDue(nowNs) ? markets.renewAllCeilings(nowNs) : 0);
 
         return work + renewed + markets.step(nowNs) + links.catchUp();
     }

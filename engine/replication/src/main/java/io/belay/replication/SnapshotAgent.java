@@ -71,6 +71,8 @@ public final class SnapshotAgent implements Agent
     private final SnapshotReplicator replicator;
     private final DivergedSnapshotChecker divergedSnapshots;
     private final SnapshotAdapter adapter;
+    private final PlainStreams plainStreams;
+    private final SharedMarketStates sharedStates;
     private final MessageHandler onMessage = this::onMessage;
     private InboundStream inbound;
     private CeilingRenewalTimer ceilingRenewalTimer;
@@ -112,6 +114,8 @@ public final class SnapshotAgent implements Agent
             new SnapshotReceiver(nodeId, journal.journalId(), instance, store, (head) ->
                 sharedStates.get(head.numbers().marketId()).isDiverged(head), publisher, ReceiverConfig.DEFAULT);
         adapter = new SnapshotAdapter(sender, receiver);
+        plainStreams = new PlainStreams(journal, store, retentionGuard, this::publishNewest, errorHandler);
+        this.sharedStates = sharedStates;
         replicator = new SnapshotReplicator(nodeId, sharedStates, store, receiver, this::onStored, errorHandler);
         divergedSnapshots = new DivergedSnapshotChecker(sharedStates, store, this::publishNewest, errorHandler);
     }
@@ -130,6 +134,18 @@ public final class SnapshotAgent implements Agent
         }
     }
 
+    /** Declares that a market has no snapshots. Must be called before {@link #addMarket}. */
+    public void addPlainStream(final long marketId)
+    {
+        owned.addPlainStream(marketId);
+        plainStreams.add(marketId, sharedStates.get(marketId));
+    }
+
+    public boolean isPlainStream(final long marketId)
+    {
+        return owned.isPlainStream(marketId);
+    }
+
     private void onStored(final StoredSnapshot snapshot)
     {
         publishNewest(snapshot.marketId());
@@ -142,13 +158,14 @@ public final class SnapshotAgent implements Agent
     private void publishNewest(final long marketId)
     {
         final StoredSnapshot newest = store.newest(marketId, FIRST_TXID);
-        if (null == newest || PlaceholderSnapshot.isPlaceholder(newest.sha256())) // No application replays from a placeholder.
+        // No application replays from a placeholder.
+        if (null == newest || PlaceholderSnapshot.isPlaceholder(newest.sha256()) || owned.isPlainStream(marketId))
         {
             retainWithoutSnapshot(marketId);
         }
         else
         {
-            retentionGuard.onStored(marketId, newest.position());
+            retentionGuard.onStored(newest);
         }
 
         listener.onNewest(marketId, newest);
@@ -157,7 +174,7 @@ public final class SnapshotAgent implements Agent
     /** Another copy of a damaged snapshot is useless without the frames after it, so nothing is deleted until it is replaced. */
     private void retainWithoutSnapshot(final long marketId)
     {
-        if (hasLostSnapshot(marketId))
+        if (hasLostSnapshot(marketId) && !isPlainStream(marketId))
         {
             retentionGuard.onStored(marketId, 1);
         }
@@ -256,6 +273,7 @@ public final class SnapshotAgent implements Agent
 
         divergedSnapshots.doWork();
         refreshScrubbedMarket();
+        plainStreams.doWork(nowNs);
         retentionGuard.doWork(nowNs);
         if (0 == intake.openCount())
         {

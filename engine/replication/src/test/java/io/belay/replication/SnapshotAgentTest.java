@@ -74,7 +74,7 @@ class SnapshotAgentTest
         }
 
         assertEquals(List.of(15L, 15L), announced);
-        assertEquals(16, retainedFrom, "where the frame of txid 15 stands");
+        assertEquals(17, retainedFrom, "where the frame of txid 16 stands");
         assertEquals(List.of(), errors);
     }
 
@@ -138,7 +138,7 @@ class SnapshotAgentTest
         agent.doWork();
         agent.doWork();
 
-        assertEquals(6, retainedFrom, "where the frame of txid 5 stands");
+        assertEquals(7, retainedFrom, "where the frame of txid 6 stands");
         assertEquals(List.of(5L), announced);
     }
 

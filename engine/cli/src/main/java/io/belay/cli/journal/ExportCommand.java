@@ -56,7 +56,8 @@ import picocli.CommandLine.TypeConversionException;
         "0:all requested frames were written",
         "2:invalid command line",
         "3:the journal is corrupt; the frames before the corruption were written",
-        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or the " +
+            "txid of --from has been deleted",
         "74:standard output cannot be written, for example because the disk is full",
         "130:interrupted (Ctrl-C)",
         "141:standard output was closed"},
@@ -147,7 +148,7 @@ public final class ExportCommand extends JournalCommand
     int run(final JournalFiles files, final Output output, final PrintWriter notes)
         throws IOException, CommandException
     {
-        final EntryFilter filter = rangeOptions.filter(marketOptions.resolve(names, files));
+        final EntryFilter filter = rangeOptions.completeFilter(marketOptions.resolve(names, files), files);
         checkLimit(limit);
         final ExportRow row = new ExportRow(format, names, payload, includeSuperseded);
         final String header = format.header(row.columns());

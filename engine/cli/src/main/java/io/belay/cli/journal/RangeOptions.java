@@ -1,7 +1,6 @@
 package io.belay.cli.journal;
 
-import java.time.ZoneId;
-
+import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.RangeBound;
@@ -10,6 +9,8 @@ import org.agrona.collections.LongHashSet;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+
+import java.time.ZoneId;
 
 /**
  * The options that select a range of entries.
@@ -61,6 +62,23 @@ final class RangeOptions
         printInterpretation("--to", to, true);
 
         return new EntryFilter(marketIds, from, to);
+    }
+
+    /** Like {@link #filter}, for output that must be complete: fails if the frame at a txid in {@code --from} is deleted. */
+    EntryFilter completeFilter(final LongHashSet marketIds, final JournalFiles files) throws CommandException
+    {
+        final EntryFilter filter = filter(marketIds);
+        if (null != from && RangeBound.Unit.TXID == from.unit() && from.low() > 0 && files.isJournal())
+        {
+            final long firstTxid = files.firstTxid(marketIds.iterator().next());
+            if (from.low() < firstTxid)
+            {
+                throw new CommandException(ExitCodes.PRECONDITION, "txids " + from.low() + " to " + (firstTxid - 1) +
+                    " are no longer in the journal. Start from a newer snapshot, or omit --from to get the frames that remain");
+            }
+        }
+
+        return filter;
     }
 
     /**

@@ -55,7 +55,8 @@ import picocli.CommandLine.Option;
         "2:invalid command line",
         "3:the journal is corrupt; the frames before the corruption were sent",
         "4:the media driver is not running, or was lost",
-        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or the " +
+        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, the " +
+            "txid of --from has been deleted, or the " +
             "target cannot accept a frame",
         "74:standard output cannot be written, for example because the disk is full",
         "130:interrupted (Ctrl-C)",
@@ -159,7 +160,7 @@ public final class ReplayCommand extends JournalCommand
     int run(final JournalFiles files, final Output output, final PrintWriter notes)
         throws IOException, CommandException
     {
-        filter = rangeOptions.filter(marketOptions.resolve(names, files));
+        filter = rangeOptions.completeFilter(marketOptions.resolve(names, files), files);
         checkLimit(limit);
         if (benchmarkOptions.isEnabled())
         {

@@ -65,7 +65,8 @@ public final class RestoreCommand extends JournalCommand
             if (PlaceholderSnapshot.isPlaceholder(snapshot.sha256()))
             {
                 note(notes, "there is no snapshot of market " + market + ", and its frames up to txid " + snapshot.txid() +
-                    " were lost before 'belay rebuild --after-gap': replay from txid:" + (snapshot.txid() + 1));
+                    " have expired, or were lost before 'belay rebuild --after-gap': replay from txid:" +
+                    (snapshot.txid() + 1));
 
                 return ExitCodes.NEGATIVE;
             }

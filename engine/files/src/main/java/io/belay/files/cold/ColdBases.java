@@ -90,7 +90,7 @@ final class ColdBases
     {
         final EpochChain chain = epochs.copy().chain();
         chain.truncateFrom(next.firstPosition());
-        if (chain.epochAt(next.firstPosition()) != next.previousEpoch())
+        if (chain.epochAt(next.firstPosition()) != next.previousEpoch() || chain.isTrimmed(chain.size() - 1))
         {
             chain.clear();
             chain.add(next.previousEpoch(), 1, 1, ColdMarketWriter.originOf(epochs), 0);

@@ -48,7 +48,8 @@ public final class FilesKeys
         cold = ColdConfig.of(
             settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
             settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE),
-            TimeUnit.NANOSECONDS.toMillis(settings.durationNs(PREFIX + "cold.keep", "0ns", 0, Long.MAX_VALUE)));
+            TimeUnit.NANOSECONDS.toMillis(settings.durationNs(PREFIX + "cold.keep", "0ns", 0, Long.MAX_VALUE)))
+            .withPlainStreams(StreamKeys.plainStreams(settings, market));
         bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
         settings.text(DIRECTORY, "");
         S3Settings.check(settings);

@@ -105,6 +105,7 @@ public final class NodeWiring implements AutoCloseable
     private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private final FileSnapshotStore snapshots;
     private final Replication replication;
+    private final ControlEntryRetentionAgent controlEntries;
     private final Long2ObjectHashMap<MarketGauges> marketGauges = new Long2ObjectHashMap<>();
     private final SecondTimer ownerSecond = new SecondTimer(nanoClock);
     private final SecondTimer journalSecond = new SecondTimer(nanoClock);
@@ -155,6 +156,15 @@ public final class NodeWiring implements AutoCloseable
         ownerLiveness = new OwnerLivenessMonitor(replication.journal()::heartbeatCount, replication.owner()::hasAnnouncedStop,
             journalSecond, config.replicaTimeoutNs(), errors);
         snapshots = FileSnapshotStore.open(config.snapshots(), errors);
+        controlEntries = new ControlEntryRetentionAgent(Path.of(aeronStreams.directoryName()), journal, config, nanoClock);
+        if (config.retentionBytes() > 0 || config.retentionAgeMs() > 0)
+        {
+            readerAgents.add(controlEntries);
+            // Without an age limit, the rare renewals still let a standby's readers pass the last entries of an idle market.
+            replication.owner().ceilingRenewalTimer()
+                .renewAllForAgeLimit(0 == config.retentionAgeMs() ? Long.MAX_VALUE : config.retentionAgeMs());
+        }
+
         replication.enableSnapshots(
             snapshots, SystemEpochClock.INSTANCE, journal.newHolder("snapshots")::holdFrom, this::onNewestSnapshot);
     }
@@ -162,6 +172,7 @@ public final class NodeWiring implements AutoCloseable
     /** Called on the snapshot agent's thread, and also before that thread starts. */
     private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
+        controlEntries.onNewestSnapshot(marketId, replication.snapshots().isPlainStream(marketId) ? null : snapshot);
         final boolean isOlder = marketGauges.get(marketId).publishSnapshot(snapshot);
         if (null != files)
         {
@@ -310,9 +321,11 @@ public final class NodeWiring implements AutoCloseable
     {
         final Stream<RetentionProbe.Hold> markets = roles.stream().map(MarketRoles::effective).map((market) ->
             new RetentionProbe.Hold("market " + market.name(), replication.snapshots().retainedFrom(market.marketId()),
-                "store a newer snapshot of it"));
+                config.plainStreams().contains(market.name()) ?
+                "its frames are not committed yet, or a standby is catching up" : "store a newer snapshot of it"));
 
-        return Stream.concat(markets, null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
+        return Stream.concat(Stream.concat(markets, controlEntries.holds()),
+            null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
     }
 
     private void wireScrubber(final NodeGauges gauges, final NodeEventLog eventLog)
@@ -428,6 +441,12 @@ public final class NodeWiring implements AutoCloseable
             final Replication.Views views = replication.addMarket(market);
             final MarketGauges gauge = new MarketGauges(
                 table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
+            if (config.plainStreams().contains(market.name()))
+            {
+                replication.snapshots().addPlainStream(market.marketId());
+                replication.owner().ceilingRenewalTimer().renewAllForAgeLimit(config.coldKeepMs());
+            }
+
             final Boolean leaseReads = config.leaseReads().get(market.name());
             if (null != leaseReads)
             {
@@ -529,7 +548,8 @@ public final class NodeWiring implements AutoCloseable
             final String directory = aeronStreams.aeron().context().aeronDirectoryName();
             readerRetention = new ReaderRetentionAgent(
                 Path.of(directory), new ReaderRetentionFile(directory, config.self().id(), instance),
-                Set.copyOf(marketGauges.keySet()), journal, config, nanoClock, errors::note);
+                Set.copyOf(marketGauges.keySet()), (marketId) -> replication.watermarks(marketId).committedPosition() > 0,
+                journal, config, nanoClock, errors::note);
             agents.add(readerRetention);
         }
 

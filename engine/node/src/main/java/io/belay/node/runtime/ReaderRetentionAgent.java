@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,13 +30,14 @@ import java.util.stream.Stream;
  */
 final class ReaderRetentionAgent implements Agent
 {
-    private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
+    static final long CHECK_INTERVAL_NS = 1_000_000_000L;
     /** The time that readers have to reconnect after a restart. A restarted driver has no progress files until they do. */
-    private static final long RECONNECT_NS = 5_000_000_000L;
+    static final long RECONNECT_NS = 5_000_000_000L;
 
     private final Path driverDirectory;
     private final ReaderRetentionFile retentionFile;
     private final Set<Long> marketIds;
+    private final LongPredicate isOwned;
     private final String coldReader;
     private final boolean hasColdTier;
     private final ChronicleJournal journal;
@@ -53,6 +55,7 @@ final class ReaderRetentionAgent implements Agent
      * @param driverDirectory the directory that contains the readers' progress files.
      * @param retentionFile           publishes the size retained for each reader.
      * @param marketIds       the ids of the node's markets.
+     * @param isOwned         tests whether the node owns a market.
      * @param journal         the node's journal.
      * @param config          the node's configuration.
      * @param clock           a monotonic clock.
@@ -62,6 +65,7 @@ final class ReaderRetentionAgent implements Agent
         final Path driverDirectory,
         final ReaderRetentionFile retentionFile,
         final Set<Long> marketIds,
+        final LongPredicate isOwned,
         final ChronicleJournal journal,
         final NodeConfig config,
         final NanoClock clock,
@@ -70,6 +74,7 @@ final class ReaderRetentionAgent implements Agent
         this.driverDirectory = driverDirectory;
         this.retentionFile = retentionFile;
         this.marketIds = marketIds;
+        this.isOwned = isOwned;
         this.journal = journal;
         this.clock = clock;
         this.log = log;
@@ -104,11 +109,16 @@ final class ReaderRetentionAgent implements Agent
             final List<ObservedReader> named = ObservedReader.in(driverDirectory).stream().filter((r) -> !r.name().isEmpty())
                 .toList();
             reportUnreadable(named);
+            final Map<String, ObservedReader> ofEntries = new TreeMap<>();
+            ObservedReader.needingControlEntries(driverDirectory).forEach((reader) -> ofEntries.put(reader.name(), reader));
             for (final ObservedReader reader : named)
             {
                 if (reader.nodeId() > 0 || reader.isUnreadable()) // A reader of another reader's journal needs no files here.
                 {
-                    final long needed = reader.isUnreadable() ? 1 : neededFrom(reader);
+                    // The uploader publishes the first position that it needs, instead of the last that it has read.
+                    final ObservedReader needs =
+                        coldReader.equals(reader.name()) ? reader : ofEntries.getOrDefault(reader.name(), reader);
+                    final long needed = reader.isUnreadable() ? 1 : neededFrom(needs, ofEntries.containsKey(reader.name()));
                     from = Math.min(from, needed);
                     sequences.put(reader.name(), needed);
                 }
@@ -159,7 +169,7 @@ final class ReaderRetentionAgent implements Agent
      * Returns the first journal sequence that a reader needs. A reader whose position has already been deleted needs a snapshot
      * instead of old files, except for the cold tier's reader, which uploads whatever remains.
      */
-    private long neededFrom(final ObservedReader reader)
+    private long neededFrom(final ObservedReader reader, final boolean needsControlEntries)
     {
         long from = Long.MAX_VALUE;
         for (final ObservedReader.Market market : reader.markets())
@@ -167,7 +177,14 @@ final class ReaderRetentionAgent implements Agent
             if (marketIds.contains(market.id()) && market.position() > 0)
             {
                 final long first = journal.firstPosition(market.id());
-                if (market.position() >= first || coldReader.equals(reader.name()))
+                final boolean isCold = coldReader.equals(reader.name());
+                if (!needsControlEntries || (isCold && reader.isAlive() && !isOwned.test(market.id())))
+                {
+                    // A standby may never learn that the last control entries are committed. The owner's uploader has them.
+                    final boolean canContinue = isCold || market.txid() + 1 >= journal.firstTxid(market.id());
+                    from = canContinue ? Math.min(from, journal.sequenceAfterTxid(market.id(), market.txid())) : from;
+                }
+                else if (market.position() >= first || isCold)
                 {
                     from = Math.min(from, journal.sequenceNotAfter(market.id(), Math.max(first, market.position())));
                 }

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reports what keeps retention from deleting expired journal files. Such a wait is normal between two snapshots. It counts as
- * blocked once the journal has twice its size or age limit, or the expired files exceed the free disk space.
+ * blocked once the journal has twice its size limit, the expired files exceed the free disk space, or the wait has lasted for
+ * the age limit or {@link #WAIT_MAX_NS}.
  */
 final class RetentionProbe implements TaskMonitor.Probe
 {

@@ -105,7 +105,7 @@ final class TaskMonitor implements Agent
         List<TaskProblem> found = List.of();
         for (int i = 0; i < tasks.size(); i++)
         {
-            final TaskProblem problem = tasks.get(i).probe.poll(nowNs);
+            final TaskProblem problem = poll(tasks.get(i).probe, nowNs);
             logChange(tasks.get(i), null != problem && problem.isBlocked() ? problem : null);
             found = null == problem ? found : Stream.concat(found.stream(), Stream.of(problem)).toList();
         }
@@ -114,6 +114,19 @@ final class TaskMonitor implements Agent
         publisher.accept(found);
 
         return 0;
+    }
+
+    /** An error in monitoring must neither stop the node nor look healthy. */
+    private static TaskProblem poll(final Probe probe, final long nowNs)
+    {
+        try
+        {
+            return probe.poll(nowNs);
+        }
+        catch (final RuntimeException ex)
+        {
+            return new TaskProblem("unknown", true, "a task cannot be checked: " + ex);
+        }
     }
 
     private void logChange(final Task task, final TaskProblem blocked)

@@ -16,7 +16,6 @@ public final class ReplicaSlot
     public long epoch;
     public long journalId;
     long reportedPosition;
-    long reportedTxid;
     public long ackedPosition;
     /** The highest position that the replica has acknowledged early in this session. */
     long earlyAckedPosition;

@@ -216,8 +216,8 @@ public final class StandbyFeed
 
     /**
      * Fails the catch-up because retention has deleted the local entries up to a position. If the standby has all frames up to
-     * that position, it lacks only control entries, and a summary of them is offered to it. Otherwise it needs an application
-     * snapshot.
+     * that position, it lacks only control entries, and a summary of them is offered to it. Otherwise it needs a snapshot or,
+     * in a plain stream, a placeholder that is made from that summary.
      */
     void onEntriesDeleted(final long missingPosition, final long position, final long txid)
     {
@@ -236,11 +236,8 @@ public final class StandbyFeed
 
     private void offerSummary(final long position, final long txid)
     {
-        if (txid <= slot.reportedTxid)
-        {
-            market.sharedStateWriter()
-                .setDeletedEntriesSummary(SnapshotHead.ofEntries(log.history(), position, txid, market.local().journalId));
-        }
+        market.sharedStateWriter()
+            .setDeletedEntriesSummary(SnapshotHead.ofEntries(log.history(), position, txid, market.local().journalId));
     }
 
     void onCatchUpFailed(final String reason, final RuntimeException cause)
@@ -268,7 +265,6 @@ public final class StandbyFeed
     public void onStatus(final ReplicaStatus status)
     {
         slot.onStatus(status.journalId, status.position);
-        slot.reportedTxid = status.txid;
         slot.chain.clear();
         for (int i = 0; i < status.chain.size(); i++)
         {

@@ -84,7 +84,7 @@ public final class SharedMarketStates
         }
 
         /**
-         * Returns a summary of the control entries that the other replica lacks and that retention has deleted here, or null if
+         * Returns a summary of the entries that the other replica lacks and that retention has deleted here, or null if
          * there are none.
          */
         public SnapshotHead deletedEntriesSummary()

@@ -97,8 +97,8 @@ final class TailSender
         }
 
         /**
-         * Returns the error for entries that have been deleted. If they include no frame, also publishes a summary of the deleted
-         * control entries, which is enough for an owner that has lost its disk.
+         * Returns the error for entries that have been deleted. Also publishes a summary of them, which is enough for an owner
+         * that has their frames or a snapshot of them.
          */
         private ReplicationException missing(final long lastDeletedPosition, final long lastDeletedTxid)
         {
@@ -107,11 +107,8 @@ final class TailSender
                 return damaged(lastDeletedPosition, lastDeletedTxid, skipping.damage());
             }
 
-            if (0 == lastDeletedTxid)
-            {
-                market.sharedStateWriter.setDeletedEntriesSummary(
-                    SnapshotHead.ofEntries(market.history, lastDeletedPosition, 0, sink.journalId()));
-            }
+            market.sharedStateWriter.setDeletedEntriesSummary(
+                SnapshotHead.ofEntries(market.history, lastDeletedPosition, lastDeletedTxid, sink.journalId()));
 
             return new ReplicationException("market " + market.name + ": the owner requests position " +
                 nextPosition() + ", which is not in the local journal; retention has deleted it, or the file is missing", null);

@@ -33,6 +33,11 @@ final class FrameSearch implements MarketReader.Handler, AutoCloseable
         this.history = history;
         this.txid = txid;
         endSequence = journal.durableSequence();
+        if (journal.firstTxid(history.marketId()) > txid)
+        {
+            throw frameDeleted();
+        }
+
         try
         {
             entries = new DamageSkippingReader(

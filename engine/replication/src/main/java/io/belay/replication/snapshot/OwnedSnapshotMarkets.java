@@ -24,6 +24,8 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseable
 {
+    private static final long COMMIT_WAIT_MS = 2_000;
+
     private final Journal journal;
     private final SharedMarketStates sharedStates;
     private final Queue<SnapshotTask> tasks;
@@ -31,6 +33,7 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
     private final EpochClock clock;
     private final Consumer<StoredSnapshot> onStored;
     private final LongHashSet known = new LongHashSet();
+    private final LongHashSet plainStreams = new LongHashSet();
     private final Long2ObjectHashMap<SnapshotTask> pendingTasks = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<FrameSearch> searches = new Long2ObjectHashMap<>();
 
@@ -55,6 +58,18 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
         known.add(marketId);
     }
 
+    /** Refuses all uploads for a market. */
+    public void addPlainStream(final long marketId)
+    {
+        plainStreams.add(marketId);
+    }
+
+    @Override
+    public boolean isPlainStream(final long marketId)
+    {
+        return plainStreams.contains(marketId);
+    }
+
     @Override
     public SnapshotCode check(final long marketId, final long txid)
     {
@@ -69,7 +84,8 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
             return SnapshotCode.NOT_OWNER;
         }
 
-        if (txid < 1)
+        // With a snapshot, an operator lets a standby continue after frames that cannot be repaired.
+        if (txid < 1 || (isPlainStream(marketId) && 0 == sharedState.lastDamagedTxid()))
         {
             return SnapshotCode.BAD_REQUEST;
         }
@@ -101,6 +117,25 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
 
         requireOwner(task);
         final MarketHistory history = task.history();
+        if (txid == history.lastTxid() && txid < journal.firstTxid(marketId))
+        {
+            if (history.lastPosition() <= sharedStates.get(marketId).watermarks().committedPosition() ||
+                history.lastPosition() < journal.firstPosition(marketId))
+            {
+                discardPending(marketId);
+                retentionGuard.onUploadStarted(marketId, history.lastPosition() + 1);
+
+                return headAtEnd(history);
+            }
+
+            // The last entry may still be superseded. If it is not committed soon, the search reports the deleted frame.
+            task.waitingSinceMs = 0 == task.waitingSinceMs ? clock.time() : task.waitingSinceMs;
+            if (Math.abs(clock.time() - task.waitingSinceMs) < COMMIT_WAIT_MS)
+            {
+                return null;
+            }
+        }
+
         final DirectBuffer frame = search(history, txid).find();
         if (null == frame)
         {
@@ -113,6 +148,17 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
 
         return SnapshotHead.asOf(
             history, frame, 0, journal.journalId(), clock.time(), history.clientsAsOf(position, txid));
+    }
+
+    /** Retention has deleted the last frame of an idle market. The application's state is the same after the last entry. */
+    private SnapshotHead headAtEnd(final MarketHistory history)
+    {
+        final long txid = history.lastTxid();
+        final SnapshotHead entries = SnapshotHead.ofEntries(history, history.lastPosition(), txid, journal.journalId());
+
+        return entries.with(SnapshotHead.LENGTH_UNKNOWN, null).movedTo(new SnapshotHead.Numbers(
+            history.marketId(), txid, history.lastPosition(), history.lastEpoch(), history.highestEpoch(), txid,
+            history.lastHlc(), history.ceilingMs(), journal.journalId(), clock.time()), entries.chain());
     }
 
     /** Returns the search for a txid. A search for another txid belongs to an abandoned upload, and is replaced. */

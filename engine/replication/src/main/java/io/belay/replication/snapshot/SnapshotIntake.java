@@ -1,14 +1,15 @@
 package io.belay.replication.snapshot;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Predicate;
-
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
+import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.client.SnapshotCode;
 import org.agrona.DirectBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Receives snapshots from the node's clients in parts, stores them, records them in the market's log, and responds.
@@ -110,7 +111,7 @@ public final class SnapshotIntake
         final SnapshotCode code = markets.check(part.marketId(), part.txid());
         if (SnapshotCode.RECEIVED != code)
         {
-            upload.end(code, rejectionText(code, part.txid()));
+            upload.end(code, rejectionText(code, part.txid(), markets.isPlainStream(part.marketId())));
         }
         else if (null != store.newest(part.marketId(), part.txid() + 1))
         {
@@ -127,7 +128,7 @@ public final class SnapshotIntake
         }
     }
 
-    private static String rejectionText(final SnapshotCode code, final long txid)
+    private static String rejectionText(final SnapshotCode code, final long txid, final boolean isPlainStream)
     {
         return switch (code)
         {
@@ -137,7 +138,9 @@ public final class SnapshotIntake
                 "shows whether that node is the owner";
             case UNKNOWN_MARKET ->
                 "the market is not configured on this node; check belay.markets in the node's configuration";
-            case BAD_REQUEST -> "no frame has txid " + txid + ": the first frame of a market has txid 1";
+            case BAD_REQUEST -> isPlainStream ?
+                "the market is a plain stream (belay.market.NAME.snapshots=NONE): remove that setting to store snapshots" :
+                "no frame has txid " + txid + ": the first frame of a market has txid 1";
             default -> "";
         };
     }
@@ -158,13 +161,37 @@ public final class SnapshotIntake
 
         runStep(upload, () ->
         {
-            final SnapshotHead head = markets.head(upload.first.marketId(), upload.first.txid());
+            final SnapshotHead head = head(upload.first.marketId(), upload.first.txid());
             if (null != head)
             {
                 upload.writer = store.begin(head, upload.first.totalLength());
                 upload.state = SnapshotUploadState.RECEIVING;
             }
         });
+    }
+
+    /** An idle market's snapshot can be stored again after retention has deleted its frame, because the header is the same. */
+    private SnapshotHead head(final long marketId, final long txid)
+    {
+        final StoredSnapshot newest = store.newest(marketId, txid);
+        final boolean isStored = null != newest && newest.txid() == txid;
+        try
+        {
+            final SnapshotHead head = markets.head(marketId, txid);
+            if (null == head || !isStored || head.numbers().position() == newest.position())
+            {
+                return head;
+            }
+        }
+        catch (final SnapshotException ex)
+        {
+            if (!isStored || SnapshotException.Reason.GONE != ex.reason())
+            {
+                throw ex;
+            }
+        }
+
+        return store.head(newest).with(SnapshotHead.LENGTH_UNKNOWN, null);
     }
 
     private void receivePart(

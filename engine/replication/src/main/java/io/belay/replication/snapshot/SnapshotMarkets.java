@@ -34,4 +34,10 @@ public interface SnapshotMarkets
      * @throws io.belay.journal.SnapshotException if this node has lost ownership of the market.
      */
     boolean writeMark(StoredSnapshot snapshot);
+
+    /** Returns whether a market is declared to have no snapshots. */
+    default boolean isPlainStream(final long marketId)
+    {
+        return false;
+    }
 }

@@ -1,13 +1,14 @@
 package io.belay.replication.snapshot;
 
-import java.util.function.LongConsumer;
-
 import io.belay.journal.Journal;
+import io.belay.journal.StoredSnapshot;
 import org.agrona.collections.Long2LongHashMap;
 
+import java.util.function.LongConsumer;
+
 /**
- * Prevents retention from deleting the entries after each market's newest snapshot, without which the snapshot is useless. Runs
- * on the snapshot thread.
+ * Prevents retention from deleting the frames after each market's newest snapshot, without which the snapshot is useless. A
+ * market without such a frame retains no sealed file. Runs on the snapshot thread.
  */
 public final class SnapshotRetentionGuard
 {
@@ -17,6 +18,7 @@ public final class SnapshotRetentionGuard
     private final Journal journal;
     private final LongConsumer retainFrom;
     private final Long2LongHashMap stored = new Long2LongHashMap(NONE);
+    private final Long2LongHashMap storedTxids = new Long2LongHashMap(NONE);
     private final Long2LongHashMap inProgress = new Long2LongHashMap(NONE);
     private final Long2LongHashMap sequences = new Long2LongHashMap(Long.MAX_VALUE);
     private long nextNs;
@@ -33,7 +35,16 @@ public final class SnapshotRetentionGuard
         this.retainFrom = retainFrom;
     }
 
-    /** Records that a snapshot as of the frame at a position has been stored. */
+    /** Retains the frames after a snapshot that has been stored. */
+    public void onStored(final StoredSnapshot snapshot)
+    {
+        stored.remove(snapshot.marketId());
+        storedTxids.put(snapshot.marketId(), snapshot.txid());
+        inProgress.remove(snapshot.marketId());
+        publishLimit();
+    }
+
+    /** Retains all entries from the position of a snapshot that has been stored, even if none of them is a frame. */
     public void onStored(final long marketId, final long position)
     {
         stored.put(marketId, position);
@@ -41,10 +52,17 @@ public final class SnapshotRetentionGuard
         publishLimit();
     }
 
+    /** Retains the frames of a market without snapshots after a txid, from the next periodic update on. */
+    public void retainAfter(final long marketId, final long txid)
+    {
+        storedTxids.put(marketId, txid);
+    }
+
     /** Records that a market has no usable snapshot left. */
     public void onNoSnapshot(final long marketId)
     {
         stored.remove(marketId);
+        storedTxids.remove(marketId);
         publishLimit();
     }
 
@@ -90,6 +108,12 @@ public final class SnapshotRetentionGuard
     private synchronized void publishLimit()
     {
         sequences.clear();
+        for (final Long2LongHashMap.EntryIterator i = storedTxids.entrySet().iterator(); i.hasNext();)
+        {
+            i.next();
+            sequences.put(i.getLongKey(), journal.sequenceAfterTxid(i.getLongKey(), i.getLongValue()));
+        }
+
         retain(stored);
         retain(inProgress);
         retainFrom.accept(sequences.minValue());

@@ -15,6 +15,9 @@ public final class SnapshotTask
     public long position;
     /** The epoch in which the SnapshotMark was written. Used only by the owner agent. */
     public long epoch;
+    /** When the snapshot thread began to wait for the commit of the history's last entry, or 0. */
+    long waitingSinceMs;
+
     private MarketHistory history;
     private volatile State state = State.PENDING;
 

@@ -8,6 +8,7 @@ import io.belay.replication.client.PendingAppends;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
+import io.belay.replication.log.OwnerState;
 import io.belay.replication.log.SharedMarketStates;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -149,6 +150,23 @@ public final class OwnerMarkets
             final OwnerMarket market = all.get(i);
             if (market.expectsAppends(nowNs) && market.log().renewIdleCeiling(nowMs))
             {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    /** Renews the ceilings of all live markets, due or not, because the wall clock may have stepped back. Returns their count. */
+    public int renewAllCeilings(final long nowNs)
+    {
+        int count = 0;
+        for (int i = canStore.getAsBoolean() ? all.size() - 1 : -1; i >= 0; i--)
+        {
+            final OwnerMarket market = all.get(i);
+            if (OwnerState.LIVE == market.state() && !market.clients.admission.isPaused(nowNs))
+            {
+                market.log().awaitCeiling();
                 count++;
             }
         }

@@ -57,12 +57,13 @@ class OwnedSnapshotMarketsTest
     void shouldReportDeletedFrameEvenIfNoneFollows()
     {
         journal.retireBefore(journal.durableSequence() + 1);
-        assertNull(markets.head(MARKET, 10_000));
+        assertNull(markets.head(MARKET, 9_999));
         tasks.remove().completeWith(journal.markets().getOrCreate(MARKET).copy());
 
         final SnapshotException refusal =
-            assertThrows(SnapshotException.class, () -> markets.head(MARKET, 10_000));
+            assertThrows(SnapshotException.class, () -> markets.head(MARKET, 9_999));
         assertEquals(SnapshotException.Reason.GONE, refusal.reason());
+        assertEquals(10_000, markets.head(MARKET, 10_000).numbers().txid(), "the last txid needs no frame");
     }
 
     /** The error goes to the client, and the node keeps running. */
