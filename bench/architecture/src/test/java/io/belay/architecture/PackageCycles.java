@@ -44,8 +44,10 @@ final class PackageCycles
         belongIn("io.belay.cli", "io.belay.node.cli", "Belay"),
         belongIn(
             "io.belay.journal.chronicle", "io.belay.journal", "ChronicleJournal", "HousekeepingIdleStrategy", "JournalConfig",
-            "JournalHousekeeping"),
-        belongIn("io.belay.journal.cycle", "io.belay.journal", "CycleCursor", "CycleFile", "JournalFiles", "ListedCycles"),
+            "JournalHousekeeping", "EpochTrimmer"),
+        belongIn(
+            "io.belay.journal.cycle", "io.belay.journal", "CycleCursor", "CycleFile", "JournalFiles", "ListedCycles",
+            "SummaryCache"),
         belongIn("io.belay.journal.snapshot", "io.belay.journal", "FileSnapshotStore", "SnapshotFiles"),
         belongIn(
             "io.belay.node.config", "io.belay.node", "ConfigException", "CoordinatorConfig", "NodeConfig", "NodeFailure",
