@@ -298,7 +298,7 @@ class NodeRepairTest
     {
         try (Stream<Path> files = Files.walk(cluster.directoryOf(node).resolve("snapshots")))
         {
-            return files.filter((file) -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow();
+            return files.filter((file) -> file.toString().endsWith(".snapshot")).max(Path::compareTo).orElseThrow();
         }
     }
 }
