@@ -282,7 +282,7 @@ groups:
           summary: "Node {{ $labels.node }} has found a damaged file; check its disk."
           runbook: "/usr/share/doc/belay/manual/runbooks/disk-corrupt.md"
       - alert: BelayTaskBlocked
-        expr: belay_task_blocked == 1
+        expr: belay_task_blocked{task!="path-mtu"} == 1
         for: 5m
         labels:
           severity: ticket
@@ -528,6 +528,14 @@ groups:
         annotations:
           summary: "The Redis gateway at {{ $labels.address }} on {{ $labels.instance }} is near its limit of {{ $labels.what }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/redis-gateway.md#a-limit-is-near"
+      - alert: BelayLargeDatagramsDropped
+        expr: belay_paths_dropping_large > 0
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "The network carries small datagrams from {{ $labels.node }} to another node, but drops large ones."
+          runbook: "/usr/share/doc/belay/manual/runbooks/driver-or-network-down.md#large-datagrams-are-dropped"
       - alert: BelayDatagramsRefused
         expr: |-
           rate(belay_link_refused_foreign_total[5m]) > 0 or rate(belay_link_refused_plain_total[5m]) > 0

@@ -1315,6 +1315,19 @@ tests:
       - expr: count(ALERTS{alertname="BelayRedisGatewayDown",alertstate="firing"})
         eval_time: 6m
         exp_samples: [{ value: 1 }]
+  - name: A path drops large datagrams for ten minutes, which raises only its own alert
+    interval: 1m
+    input_series:
+      - { series: 'belay_paths_dropping_large{job="belay",instance="a",node="alpha"}', values: 1x10 0x5 }
+      - { series: 'belay_task_blocked{job="belay",instance="a",node="alpha",task="path-mtu"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayLargeDatagramsDropped",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayTaskBlocked",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayLargeDatagramsDropped",alertstate="firing"})
+        eval_time: 12m
   - name: A Redis gateway restarts with counters of 0, and later fails commands in both ways
     interval: 1m
     input_series:

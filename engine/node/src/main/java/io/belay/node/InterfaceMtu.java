@@ -3,7 +3,7 @@ package io.belay.node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.NetworkInterface;
-import java.util.Collection;
+import java.util.stream.Stream;
 
 import io.belay.transport.HostAddress;
 import io.belay.transport.internal.DatagramSize;
@@ -16,9 +16,9 @@ final class InterfaceMtu
     }
 
     /** Returns the size for Ethernet, or less if an interface with a smaller MTU, such as a tunnel, may lead to a node. */
-    static int datagramBytes(final Collection<NodeConfig.NodeAddress> nodes)
+    static int datagramBytes(final Stream<String> endpoints)
     {
-        return nodes.stream().map(NodeConfig.NodeAddress::endpoint).filter((endpoint) -> !DatagramSize.isLoopback(endpoint))
+        return endpoints.filter((endpoint) -> !DatagramSize.isLoopback(endpoint))
             .mapToInt(InterfaceMtu::datagramBytesTo).min().orElse(DatagramSize.ETHERNET_BYTES);
     }
 

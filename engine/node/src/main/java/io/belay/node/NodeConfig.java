@@ -356,7 +356,8 @@ public record NodeConfig(
             retentionAgeMs(settings),
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
-            settings.has("belay.wal.mtu") ? walMtuBytes(settings) : InterfaceMtu.datagramBytes(nodes.values()),
+            settings.has("belay.wal.mtu") ? walMtuBytes(settings) :
+                InterfaceMtu.datagramBytes(nodes.values().stream().map(NodeAddress::endpoint)),
             settings.count("belay.wal.mtu.loopback",
                 settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", DatagramSize.BYTES_MIN, 65504),
             new OperatorGroup(settings.text(OperatorGroup.KEY, "")),

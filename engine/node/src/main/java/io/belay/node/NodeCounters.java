@@ -101,6 +101,12 @@ public final class NodeCounters
         LINK_NETWORK(34, "link-network"),
         /** The code of a {@link io.belay.node.runtime.BatchStorage}. */
         BATCH_STORAGE(36, "batch-storage"),
+        DATAGRAM_BYTES(130, "datagram-bytes", "datagramBytes", Unit.COUNT,
+            "maximum size of the datagrams that the node sends to other nodes"),
+        PATHS_DROPPING_LARGE(131, "paths-dropping-large", "pathsDroppingLarge", Unit.COUNT,
+            "other nodes to which the network carries small datagrams, but not full ones"),
+        PATHS_UNTESTED(132, "paths-untested", "pathsUntested", Unit.COUNT,
+            "other nodes to which the path could not be tested with full datagrams, usually because they are down"),
         /** 1 if the node's configuration names a cold tier. */
         COLD_TIER(37, "cold-tier"),
         /** 1 once every market of the node has been published in the market table. */

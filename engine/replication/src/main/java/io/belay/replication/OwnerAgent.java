@@ -276,6 +276,12 @@ public final class OwnerAgent implements Agent
         return links.hasAnnouncedStop(nodeId);
     }
 
+    /** Returns the link to another node. Other threads may call only its thread-safe methods. */
+    public OwnerLink linkTo(final int nodeId)
+    {
+        return links.to(nodeId);
+    }
+
     public int sessionCount()
     {
         return sessions.size();

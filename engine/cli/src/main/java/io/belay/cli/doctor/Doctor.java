@@ -19,9 +19,11 @@ import io.belay.driver.Preflight;
 import io.belay.journal.JournalFiles;
 import io.belay.node.ConfigException;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.Endpoint;
 import io.belay.node.runtime.ConfiguredNode;
+import io.belay.transport.internal.DatagramSize;
 
 /** Checks whether this machine meets the requirements of a configuration. */
 public final class Doctor
@@ -147,13 +149,24 @@ public final class Doctor
             isAnyRunning |= isRunning;
         }
 
-        configuredNodes.stream().limit(1).flatMap((node) -> node.config().nodes().values().stream())
-            .filter((peer) -> localNodes.stream().noneMatch((node) -> node.name().equals(peer.name())))
-            .forEach((peer) -> checks.add(LinkChecks.peer(peer, reachability.get(peer.name()))));
+        if (!configuredNodes.isEmpty())
+        {
+            final List<NodeConfig.NodeAddress> peers = nodeConfig().nodes().values().stream()
+                .filter((peer) -> localNodes.stream().noneMatch((node) -> node.name().equals(peer.name()))).toList();
+            peers.forEach((peer) -> checks.add(LinkChecks.peer(peer, reachability.get(peer.name()))));
+            checks.addAll(new PathChecks(files, network, nodeConfig())
+                .of(peers.stream().filter((peer) -> !DatagramSize.isLoopback(peer.endpoint())).toList()));
+        }
+
         if (null != members)
         {
             checks.add(LinkChecks.coordinators(network, members, driver.link(), isAnyRunning));
         }
+    }
+
+    private NodeConfig nodeConfig()
+    {
+        return (localNodes.isEmpty() ? configuredNodes : localNodes).get(0).config();
     }
 
     private List<String> hostNames()
@@ -169,7 +182,7 @@ public final class Doctor
     {
         try
         {
-            return network.queryNodes((localNodes.isEmpty() ? configuredNodes : localNodes).get(0).config());
+            return network.queryNodes(nodeConfig());
         }
         catch (final DriverRefusedException ex)
         {

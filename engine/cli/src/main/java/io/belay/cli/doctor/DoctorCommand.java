@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -31,7 +32,12 @@ import io.belay.journal.OutputFile;
 import io.belay.node.NodeConfig;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
+import io.belay.node.runtime.NodeReport;
 import io.belay.support.text.Paragraph;
+import io.belay.transport.AeronStreams;
+import io.belay.transport.Connector;
+import io.belay.transport.internal.PathProbe;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,6 +68,7 @@ import picocli.CommandLine.Spec;
 public final class DoctorCommand implements Callable<Integer>
 {
     private static final long PROBE_NS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Path root;
     private final Network network;
@@ -114,6 +121,30 @@ public final class DoctorCommand implements Callable<Integer>
 
                 return endpoints.keySet().stream().collect(
                     Collectors.toMap(Function.identity(), (name) -> responders.contains(name) || client.isOldVersion(name)));
+            }
+        }
+
+        @Override
+        public Map<String, PathProbe.Result> probePaths(
+            final List<NodeConfig.NodeAddress> peers, final int datagramBytes, final LinkConfig link)
+        {
+            try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
+                AeronStreams streams =
+                    AeronStreams.connect(driver.aeronDirectoryName(), "belay-doctor", Connector.TIMEOUT_NS, (error) -> { }))
+            {
+                final Map<String, PathProbe> probes = new TreeMap<>();
+                peers.forEach((peer) -> probes.put(peer.name(), new PathProbe(
+                    streams.aeron(), peer.endpoint(), NodeReport.REQUEST_STREAM_ID, datagramBytes, System.nanoTime())));
+                final Map<String, PathProbe.Result> results = new TreeMap<>();
+                while (results.size() < probes.size())
+                {
+                    LockSupport.parkNanos(POLL_INTERVAL_NS);
+                    probes.forEach((name, probe) -> results.computeIfAbsent(name, (same) -> probe.poll(System.nanoTime())));
+                }
+
+                CloseHelper.closeAll(probes.values());
+
+                return results;
             }
         }
 

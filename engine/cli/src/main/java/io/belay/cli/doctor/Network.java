@@ -2,6 +2,7 @@ package io.belay.cli.doctor;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 
 import io.belay.coordination.cluster.GroupMembers;
@@ -9,6 +10,7 @@ import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
+import io.belay.transport.internal.PathProbe;
 
 /** The network access that {@code belay doctor} needs. Tests replace it with a fake. */
 public interface Network
@@ -40,4 +42,15 @@ public interface Network
      * @throws DriverRefusedException if no media driver can be started for the query.
      */
     CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators(GroupMembers members, LinkConfig link);
+
+    /**
+     * Tests the paths to other nodes, all at the same time.
+     *
+     * @param peers         the nodes to send to.
+     * @param datagramBytes the size of a full datagram.
+     * @param link          the link encryption settings, which must match those of the nodes.
+     * @return the result for each node, by node name.
+     * @throws DriverRefusedException if no media driver can be started for the test.
+     */
+    Map<String, PathProbe.Result> probePaths(List<NodeConfig.NodeAddress> peers, int datagramBytes, LinkConfig link);
 }

@@ -25,6 +25,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.node.Settings;
 import io.belay.transport.UdpPorts;
+import io.belay.transport.internal.PathProbe;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,7 +148,8 @@ class DoctorTest
 
         machine.queryNodes.put("beta", true);
         assertRow("link beta", "answers: ok");
-        assertEquals(List.of("link"), examine().stream().filter((row) -> "beta".equals(row.subject())).map(Check::name).toList());
+        assertEquals(List.of("link", "path MTU"),
+            examine().stream().filter((row) -> "beta".equals(row.subject())).map(Check::name).toList());
 
         properties.put("belay.node.alpha.endpoint", "elsewhere:" + port);
         assertRow("node", "-: unknown");
@@ -240,5 +242,27 @@ class DoctorTest
         assertEquals(1, sh.waitFor(), "a command has failed");
         assertEquals(odd, Files.readString(out));
         assertEquals(List.of(), List.of(work.toFile().list()));
+    }
+
+    @Test
+    void shouldTestThePathWithTheConfiguredSize()
+    {
+        properties.put("belay.wal.mtu", "8192");
+        machine.with("/proc/net/snmp", "Ip: FragCreates OutTransmits\nIp: 3 100");
+        assertRow("path MTU beta", "-: unknown");
+        assertRow("IP fragments", "-: unknown");
+
+        machine.paths = (bytes) -> bytes > 1300 ? PathProbe.Result.DROPS_LARGE : PathProbe.Result.PASSED;
+        assertTrue(assertRow("path MTU beta", "only small ones pass: failure").fix().contains("belay.wal.mtu=1184"));
+
+        machine.paths = (bytes) ->
+        {
+            machine.with("/proc/net/snmp", "Ip: FragCreates OutTransmits\nIp: 9 200");
+
+            return PathProbe.Result.PASSED;
+        };
+        assertRow("IP fragments", "6 sent: warning");
+        assertRow("IP fragments", "none: ok");
+        assertRow("path MTU beta", "8192 bytes pass: ok");
     }
 }

@@ -8,19 +8,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
+import io.belay.transport.internal.PathProbe;
 
 /** Fakes the kernel's files and the network. No file exists until a test adds it, and only the host "here" resolves. */
 public final class FakeMachine implements Network
 {
     final Map<String, Boolean> queryNodes = new HashMap<>();
     CoordinatorAdminClient.CoordinatorQueryResult queryResult;
+    /** Returns the result of a path test with datagrams of a given size. */
+    IntFunction<PathProbe.Result> paths = (bytes) -> PathProbe.Result.UNKNOWN;
     private final Path root;
 
     public FakeMachine(final Path root)
@@ -90,5 +96,12 @@ public final class FakeMachine implements Network
         }
 
         return queryResult;
+    }
+
+    @Override
+    public Map<String, PathProbe.Result> probePaths(
+        final List<NodeConfig.NodeAddress> peers, final int datagramBytes, final LinkConfig link)
+    {
+        return peers.stream().collect(Collectors.toMap(NodeConfig.NodeAddress::name, (peer) -> paths.apply(datagramBytes)));
     }
 }

@@ -160,6 +160,14 @@ public final class NodeGauges implements AutoCloseable
         set(NodeField.FILES_REPAIRED, scrubber.repairedCount());
     }
 
+    /** Called on the thread of the path monitor, and before that thread starts. */
+    void paths(final int datagramBytes, final long droppingCount, final long untestedCount)
+    {
+        set(NodeField.DATAGRAM_BYTES, datagramBytes);
+        set(NodeField.PATHS_DROPPING_LARGE, droppingCount);
+        set(NodeField.PATHS_UNTESTED, untestedCount);
+    }
+
     /** Called on the thread of the coordinator client. */
     void coordinators(final int leader, final int away)
     {

@@ -117,6 +117,7 @@ public final class NodeWiring implements AutoCloseable
     private final List<Agent> readerAgents = new ArrayList<>();
     private FileReporter files;
     private TaskMonitor tasks;
+    private PathMonitor paths;
     private ReaderRetentionAgent readerRetention;
     private ScrubAgent scrubber;
     private Agent arbiter;
@@ -315,6 +316,8 @@ public final class NodeWiring implements AutoCloseable
             journal, config.journal(), this::retentionHolds, config.journal().directory().toFile()::getUsableSpace));
         tasks.watch("snapshot-replication", replication.snapshots()::replicationError);
         tasks.watch("event-log", eventLog::writeError);
+        paths = new PathMonitor(config, links, replication.owner()::linkTo, gauges, nanoClock);
+        tasks.watch("path-mtu", paths::problem);
     }
 
     private List<RetentionProbe.Hold> retentionHolds()
@@ -505,6 +508,11 @@ public final class NodeWiring implements AutoCloseable
         threads.start(tasks.watchThread("repair-transfer", scrubber.repairAgent()),
             new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
         threads.start(tasks, new SleepingIdleStrategy(TaskMonitor.INTERVAL_NS));
+        if (paths.hasPeers())
+        {
+            threads.start(paths, new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));
+        }
+
         if (null != arbiter)
         {
             threads.start(arbiter, arbiterIdle);

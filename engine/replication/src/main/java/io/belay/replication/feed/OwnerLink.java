@@ -31,7 +31,8 @@ public final class OwnerLink
     private long announcedStopNs;
     private long lastActivityNs;
     private long standbyInstance;
-    private boolean alive;
+    private volatile boolean alive;
+    private volatile String pathProblem;
     private boolean awaitsFirstHeartbeat = true;
     private int nextHeartbeatMarket;
 
@@ -49,9 +50,23 @@ public final class OwnerLink
         this.catchUp = catchUp;
     }
 
+    /** Thread-safe. */
     public boolean isAlive()
     {
         return alive;
+    }
+
+    /** Sets a known fault of the network that would explain the standby's silence, or clears it with null. Thread-safe. */
+    public void pathProblem(final String problem)
+    {
+        pathProblem = problem;
+    }
+
+    String describeSilence()
+    {
+        final String problem = pathProblem;
+
+        return "standby " + standbyName + (null == problem ? " is unresponsive" : " is lost because " + problem);
     }
 
     /**

@@ -86,7 +86,7 @@ public final class OwnerLinks
             heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {
-                link.unresponsiveMessage = "standby " + link.standbyName + " is unresponsive";
+                link.unresponsiveMessage = link.describeSilence();
                 loseStandby(link, nowNs, link.unresponsiveMessage);
             }
             else if (link.isFirstHeartbeatOverdue(nowNs, startNs, node.config().replicaTimeoutNs()))

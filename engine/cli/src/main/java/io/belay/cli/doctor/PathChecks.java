@@ -1,0 +1,100 @@
+package io.belay.cli.doctor;
+
+import static io.belay.transport.internal.PathProbe.Result.PASSED;
+import static io.belay.transport.internal.PathProbe.Result.UNKNOWN;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.belay.driver.Check;
+import io.belay.driver.DriverRefusedException;
+import io.belay.node.NodeConfig;
+import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.PathProbe;
+
+/** Checks that the paths from this machine to other nodes carry full datagrams, without fragmenting them. */
+record PathChecks(SystemFiles files, Network network, NodeConfig config)
+{
+    private static final String PATH = "path MTU";
+    private static final String FRAGMENTS = "IP fragments";
+    private static final List<Integer> SMALLER_SIZES =
+        List.of(DatagramSize.ETHERNET_BYTES, DatagramSize.ANY_PATH_BYTES, DatagramSize.BYTES_MIN);
+
+    /** Also tests the nodes that have not responded to a query, because a narrow path may have dropped the response. */
+    List<Check> of(final List<NodeConfig.NodeAddress> peers)
+    {
+        if (peers.isEmpty())
+        {
+            return List.of();
+        }
+
+        final long fragmentsBefore = fragmentCount();
+        final Map<String, PathProbe.Result> results = probe(peers, config.walMtuBytes());
+        final Check fragments = fragments(fragmentsBefore, results.values().stream().anyMatch((each) -> UNKNOWN != each));
+
+        return Stream.concat(
+            peers.stream().map((peer) -> path(peer, results.getOrDefault(peer.name(), UNKNOWN)).withSubject(peer.name())),
+            Stream.of(fragments)).toList();
+    }
+
+    private Map<String, PathProbe.Result> probe(final List<NodeConfig.NodeAddress> peers, final int bytes)
+    {
+        try
+        {
+            return network.probePaths(peers, bytes, config.link());
+        }
+        catch (final DriverRefusedException ex)
+        {
+            return Map.of(); // The checks of the media driver or the secret file report the cause.
+        }
+    }
+
+    private Check path(final NodeConfig.NodeAddress peer, final PathProbe.Result result)
+    {
+        final String expected = config.walMtuBytes() + " bytes pass";
+
+        return switch (result)
+        {
+            case PASSED -> Check.of(PATH, expected, expected);
+            case UNKNOWN -> Check.unknown(PATH, expected, "the test needs a response from node " + peer.name());
+            case DROPS_LARGE -> Check.of(PATH, "only small ones pass", expected)
+                .failure(PathProbe.describeDrop(peer.name(), config.walMtuBytes()), remedy(peer));
+        };
+    }
+
+    private String remedy(final NodeConfig.NodeAddress peer)
+    {
+        return "correct the MTU of the interfaces and tunnels on the path" + SMALLER_SIZES.stream()
+            .filter((bytes) -> bytes < config.walMtuBytes() && PASSED == probe(List.of(peer), bytes).get(peer.name()))
+            .findFirst().map((bytes) -> ", or set belay.wal.mtu=" + bytes + ", which passes").orElse("");
+    }
+
+    private Check fragments(final long countBefore, final boolean hasSent)
+    {
+        final String expected = "none";
+        if (!hasSent || countBefore < 0)
+        {
+            return Check.unknown(FRAGMENTS, expected, hasSent ? "/proc/net/snmp cannot be read" : "no path could be tested");
+        }
+
+        final long count = fragmentCount() - countBefore;
+
+        return 0 == count ? Check.of(FRAGMENTS, expected, expected) : Check.of(FRAGMENTS, count + " sent", expected).warning(
+            "this machine sent IP fragments during the test with datagrams of " + config.walMtuBytes() + " bytes; with " +
+            "fragments, a little packet loss can stop appends for many seconds",
+            "lower belay.wal.mtu, unless another program sent the fragments; " + DatagramSize.ANY_PATH_BYTES +
+            " fits the common tunnels");
+    }
+
+    /** Returns the number of fragments that the kernel has created, or -1 if it is unknown. */
+    private long fragmentCount()
+    {
+        final List<List<String>> rows = files.text("/proc/net/snmp").orElse("").lines()
+            .filter((line) -> line.startsWith("Ip: ")).map((line) -> List.of(line.split(" ", -1))).toList();
+        final int column = 2 == rows.size() ? rows.get(0).indexOf("FragCreates") : -1;
+
+        return column < 0 ? -1 : Long.parseLong(rows.get(1).get(column)) +
+            files.find("/proc/net/snmp6", "^Ip6FragCreates\\s+(\\d+)").map(Long::parseLong).orElse(0L);
+    }
+}
