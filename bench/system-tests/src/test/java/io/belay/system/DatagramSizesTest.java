@@ -94,6 +94,7 @@ class DatagramSizesTest
         services.addNode(BETA, BETA, memberSetting(BETA).toArray(String[]::new));
 
         startPair();
+        cluster.network().hosts().forEach((host) -> host.dropPacketsAtRandom(1)); // Retransmissions must fit too.
         for (final Service program : List.of(servers, clients))
         {
             program.writeLine("");
@@ -157,6 +158,7 @@ class DatagramSizesTest
         assertFalse(alpha.messages().toString().contains("unresponsive"), alpha.messages()::toString);
 
         cluster.network().heal();
+        awaitMessage(alpha, "WARNING this machine sent IP fragments");
         final String report = doctor().out();
         assertTrue(report.contains("this machine sent IP fragments") && !report.contains(DROPS), report);
     }

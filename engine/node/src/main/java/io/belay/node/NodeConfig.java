@@ -311,7 +311,9 @@ public record NodeConfig(
             "belay.wal.term.length", SystemUtil.formatSize(termBytes), BitUtil.isPowerOfTwo(termBytes), "a power of two");
 
         final int frameLengthMax = (int)settings.sizeBytes("belay.frame.length.max", "1m", 1, MIB);
-        if (frameLengthMax > Channels.messageLengthMax(termBytes, walMtuBytes(settings)) - 4096)
+        final int mtuBytes =
+            walMtuBytes(settings, InterfaceMtu.datagramBytes(nodes.values().stream().map(NodeAddress::endpoint)));
+        if (frameLengthMax > Channels.messageLengthMax(termBytes, mtuBytes) - 4096)
         {
             throw settings.wrong("belay.frame.length.max", SystemUtil.formatSize(frameLengthMax),
                 "does not fit into a WAL message, which is limited to an eighth of belay.wal.term.length=" +
@@ -356,10 +358,9 @@ public record NodeConfig(
             retentionAgeMs(settings),
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
             termBytes,
-            settings.has("belay.wal.mtu") ? walMtuBytes(settings) :
-                InterfaceMtu.datagramBytes(nodes.values().stream().map(NodeAddress::endpoint)),
+            mtuBytes,
             settings.count("belay.wal.mtu.loopback",
-                settings.has("belay.wal.mtu") ? Integer.toString(walMtuBytes(settings)) : "65440", DatagramSize.BYTES_MIN, 65504),
+                settings.has("belay.wal.mtu") ? Integer.toString(mtuBytes) : "65440", DatagramSize.BYTES_MIN, 65504),
             new OperatorGroup(settings.text(OperatorGroup.KEY, "")),
             LinkSettings.from(settings),
             CoordinatorConfig.membersIn(settings),
@@ -386,7 +387,12 @@ public record NodeConfig(
 
     public static int walMtuBytes(final Settings settings)
     {
-        return settings.count("belay.wal.mtu", "1408", DatagramSize.BYTES_MIN, 65504);
+        return walMtuBytes(settings, DatagramSize.ETHERNET_BYTES);
+    }
+
+    private static int walMtuBytes(final Settings settings, final int defaultBytes)
+    {
+        return settings.count("belay.wal.mtu", Integer.toString(defaultBytes), DatagramSize.BYTES_MIN, 65504);
     }
 
     /** Rejects an age below one millisecond, which would be rounded to 0 and so disable the limit. */

@@ -105,6 +105,8 @@ public final class NodeCounters
             "maximum size of the datagrams that the node sends to other nodes"),
         PATHS_DROPPING_LARGE(131, "paths-dropping-large", "pathsDroppingLarge", Unit.COUNT,
             "other nodes to which the network carries small datagrams, but not full ones"),
+        PATHS_FRAGMENTING(133, "paths-fragmenting", "pathsFragmenting", Unit.COUNT,
+            "other nodes during whose last path test this machine sent IP fragments"),
         PATHS_UNTESTED(132, "paths-untested", "pathsUntested", Unit.COUNT,
             "other nodes to which the path could not be tested with full datagrams, usually because they are down"),
         /** 1 if the node's configuration names a cold tier. */

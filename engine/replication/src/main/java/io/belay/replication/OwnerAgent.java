@@ -276,10 +276,16 @@ public final class OwnerAgent implements Agent
         return links.hasAnnouncedStop(nodeId);
     }
 
-    /** Returns the link to another node. Other threads may call only its thread-safe methods. */
-    public OwnerLink linkTo(final int nodeId)
+    /** Returns whether another node responds to this node's heartbeats. Thread-safe. */
+    public boolean isReachable(final int nodeId)
     {
-        return links.to(nodeId);
+        return links.to(nodeId).isAlive();
+    }
+
+    /** Sets a known fault of the path to another node, which then explains the loss of that node; null clears it. Thread-safe. */
+    public void pathProblem(final int nodeId, final String problem)
+    {
+        links.to(nodeId).pathProblem(problem);
     }
 
     public int sessionCount()

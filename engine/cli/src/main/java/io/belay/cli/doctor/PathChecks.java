@@ -11,6 +11,7 @@ import io.belay.driver.Check;
 import io.belay.driver.DriverRefusedException;
 import io.belay.node.NodeConfig;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.IpFragments;
 import io.belay.transport.internal.PathProbe;
 
 /** Checks that the paths from this machine to other nodes carry full datagrams, without fragmenting them. */
@@ -29,7 +30,7 @@ record PathChecks(SystemFiles files, Network network, NodeConfig config)
             return List.of();
         }
 
-        final long fragmentsBefore = fragmentCount();
+        final long fragmentsBefore = IpFragments.sentCount(files.root());
         final Map<String, PathProbe.Result> results = probe(peers, config.walMtuBytes());
         final Check fragments = fragments(fragmentsBefore, results.values().stream().anyMatch((each) -> UNKNOWN != each));
 
@@ -78,23 +79,12 @@ record PathChecks(SystemFiles files, Network network, NodeConfig config)
             return Check.unknown(FRAGMENTS, expected, hasSent ? "/proc/net/snmp cannot be read" : "no path could be tested");
         }
 
-        final long count = fragmentCount() - countBefore;
+        final long count = IpFragments.sentCount(files.root()) - countBefore;
 
         return 0 == count ? Check.of(FRAGMENTS, expected, expected) : Check.of(FRAGMENTS, count + " sent", expected).warning(
             "this machine sent IP fragments during the test with datagrams of " + config.walMtuBytes() + " bytes; with " +
             "fragments, a little packet loss can stop appends for many seconds",
             "lower belay.wal.mtu, unless another program sent the fragments; " + DatagramSize.ANY_PATH_BYTES +
             " fits the common tunnels");
-    }
-
-    /** Returns the number of fragments that the kernel has created, or -1 if it is unknown. */
-    private long fragmentCount()
-    {
-        final List<List<String>> rows = files.text("/proc/net/snmp").orElse("").lines()
-            .filter((line) -> line.startsWith("Ip: ")).map((line) -> List.of(line.split(" ", -1))).toList();
-        final int column = 2 == rows.size() ? rows.get(0).indexOf("FragCreates") : -1;
-
-        return column < 0 ? -1 : Long.parseLong(rows.get(1).get(column)) +
-            files.find("/proc/net/snmp6", "^Ip6FragCreates\\s+(\\d+)").map(Long::parseLong).orElse(0L);
     }
 }

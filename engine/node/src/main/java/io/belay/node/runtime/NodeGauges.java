@@ -161,11 +161,12 @@ public final class NodeGauges implements AutoCloseable
     }
 
     /** Called on the thread of the path monitor, and before that thread starts. */
-    void paths(final int datagramBytes, final long droppingCount, final long untestedCount)
+    void paths(final int datagramBytes, final long droppingCount, final long untestedCount, final long fragmentingCount)
     {
         set(NodeField.DATAGRAM_BYTES, datagramBytes);
         set(NodeField.PATHS_DROPPING_LARGE, droppingCount);
         set(NodeField.PATHS_UNTESTED, untestedCount);
+        set(NodeField.PATHS_FRAGMENTING, fragmentingCount);
     }
 
     /** Called on the thread of the coordinator client. */

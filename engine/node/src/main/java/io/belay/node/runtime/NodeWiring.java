@@ -316,7 +316,7 @@ public final class NodeWiring implements AutoCloseable
             journal, config.journal(), this::retentionHolds, config.journal().directory().toFile()::getUsableSpace));
         tasks.watch("snapshot-replication", replication.snapshots()::replicationError);
         tasks.watch("event-log", eventLog::writeError);
-        paths = new PathMonitor(config, links, replication.owner()::linkTo, gauges, nanoClock);
+        paths = new PathMonitor(config, links, replication.owner(), errors::note, gauges, nanoClock);
         tasks.watch("path-mtu", paths::problem);
     }
 

@@ -1,16 +1,18 @@
 package io.belay.node.runtime;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
 import io.belay.node.NodeConfig;
-import io.belay.replication.feed.OwnerLink;
+import io.belay.replication.OwnerAgent;
 import io.belay.transport.HostAddress;
 import io.belay.transport.TransportException;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.IpFragments;
 import io.belay.transport.internal.PathProbe;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -23,12 +25,16 @@ import org.agrona.concurrent.NanoClock;
  */
 final class PathMonitor implements Agent
 {
-    private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
-    /** The interval after a test that has not passed. */
+    private static final Path ROOT = Path.of("/");
+    /** Long, because a test competes with appends. */
+    private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(10);
+    private static final long PEER_DOWN_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final Aeron aeron;
     private final int datagramBytes;
+    private final OwnerAgent owner;
+    private final Consumer<String> log;
     private final NodeGauges gauges;
     private final NanoClock clock;
     private final Peer[] peers;
@@ -36,37 +42,41 @@ final class PathMonitor implements Agent
 
     private static final class Peer
     {
-        final OwnerLink link;
+        final NodeConfig.NodeAddress node;
         final HostAddress address;
         PathProbe.Result result = PathProbe.Result.UNKNOWN;
         PathProbe probe;
         boolean wasAlive;
+        boolean isFragmenting;
+        long fragmentsBefore;
         long dueNs;
 
-        Peer(final OwnerLink link, final String endpoint, final long nowNs)
+        Peer(final NodeConfig.NodeAddress node, final long nowNs)
         {
-            this.link = link;
-            address = new HostAddress(endpoint);
+            this.node = node;
+            address = new HostAddress(node.endpoint());
             dueNs = nowNs;
         }
     }
 
-    /** @param links returns the link to a node, given its id. */
     PathMonitor(
         final NodeConfig config,
         final LinkDriver driver,
-        final IntFunction<OwnerLink> links,
+        final OwnerAgent owner,
+        final Consumer<String> log,
         final NodeGauges gauges,
         final NanoClock clock)
     {
         aeron = driver.streams().aeron();
         datagramBytes = driver.mtuBytes(config);
+        this.owner = owner;
+        this.log = log;
         this.gauges = gauges;
         this.clock = clock;
         peers = config.nodes().values().stream()
             .filter((node) -> node.id() != config.self().id() && !DatagramSize.isLoopback(node.endpoint()))
             .filter((node) -> HostAddress.isEndpoint(node.endpoint()))
-            .map((node) -> new Peer(links.apply(node.id()), node.endpoint(), clock.nanoTime())).toArray(Peer[]::new);
+            .map((node) -> new Peer(node, clock.nanoTime())).toArray(Peer[]::new);
         publish();
     }
 
@@ -95,7 +105,7 @@ final class PathMonitor implements Agent
                     end(peer, result, nowNs);
                 }
             }
-            else if (peer.wasAlive != peer.link.isAlive() || nowNs - peer.dueNs >= 0)
+            else if (peer.wasAlive != owner.isReachable(peer.node.id()) || nowNs - peer.dueNs >= 0)
             {
                 begin(peer, nowNs);
             }
@@ -106,7 +116,8 @@ final class PathMonitor implements Agent
 
     private void begin(final Peer peer, final long nowNs)
     {
-        peer.wasAlive = peer.link.isAlive();
+        peer.wasAlive = owner.isReachable(peer.node.id());
+        peer.fragmentsBefore = IpFragments.sentCount(ROOT);
         try
         {
             peer.probe = new PathProbe(aeron, peer.address.endpoint(), NodeReport.REQUEST_STREAM_ID, datagramBytes, nowNs);
@@ -119,12 +130,36 @@ final class PathMonitor implements Agent
 
     private void end(final Peer peer, final PathProbe.Result result, final long nowNs)
     {
+        if (PathProbe.Result.PASSED == result)
+        {
+            checkFragments(peer);
+        }
+
         CloseHelper.close(peer.probe);
         peer.probe = null;
         peer.result = result;
-        peer.dueNs = nowNs + (PathProbe.Result.PASSED == result ? INTERVAL_NS : RETRY_NS);
-        peer.link.pathProblem(PathProbe.Result.DROPS_LARGE == result ? describeDrop(peer) : null);
+        peer.dueNs = nowNs + switch (result)
+        {
+            case PASSED -> INTERVAL_NS;
+            case DROPS_LARGE -> RETRY_NS;
+            case UNKNOWN -> peer.wasAlive ? RETRY_NS : PEER_DOWN_INTERVAL_NS;
+        };
+        owner.pathProblem(peer.node.id(), PathProbe.Result.DROPS_LARGE == result ? describeDrop(peer) : null);
         publish();
+    }
+
+    /** Only warns, because the kernel's count includes the fragments of other programs. */
+    private void checkFragments(final Peer peer)
+    {
+        final boolean wasFragmenting = peer.isFragmenting;
+        peer.isFragmenting =
+            peer.fragmentsBefore >= 0 && IpFragments.sentCount(ROOT) - peer.fragmentsBefore >= peer.probe.datagramCount();
+        if (peer.isFragmenting && !wasFragmenting)
+        {
+            log.accept("WARNING this machine sent IP fragments while it tested the path to node " + peer.node.name() +
+                " with datagrams of " + datagramBytes + " bytes. With fragments, a little packet loss can stop appends for " +
+                "many seconds: lower belay.wal.mtu, and check it with 'belay doctor'");
+        }
     }
 
     private void publish()
@@ -132,7 +167,8 @@ final class PathMonitor implements Agent
         final List<String> drops = with(PathProbe.Result.DROPS_LARGE).map(this::describeDrop).toList();
         problem = drops.isEmpty() ? null : String.join("; ", drops) + ". Correct the network's MTU, or lower belay.wal.mtu; " +
             "'belay doctor' finds a size that passes";
-        gauges.paths(datagramBytes, drops.size(), with(PathProbe.Result.UNKNOWN).count());
+        gauges.paths(datagramBytes, drops.size(), with(PathProbe.Result.UNKNOWN).count(),
+            Stream.of(peers).filter((peer) -> peer.isFragmenting).count());
     }
 
     private Stream<Peer> with(final PathProbe.Result result)
@@ -142,7 +178,7 @@ final class PathMonitor implements Agent
 
     private String describeDrop(final Peer peer)
     {
-        return PathProbe.describeDrop(peer.link.standbyName, datagramBytes);
+        return PathProbe.describeDrop(peer.node.name(), datagramBytes);
     }
 
     @Override

@@ -65,6 +65,12 @@ public final class PathProbe implements AutoCloseable
         return "the path to node " + node + " carries small datagrams, but drops those of " + datagramBytes + " bytes";
     }
 
+    /** Returns the number of full datagrams that a test has at least delivered when it has passed. */
+    public int datagramCount()
+    {
+        return (PROOF_TERMS - 1) * full.termBytes / (full.message.capacity() + DataHeaderFlyweight.HEADER_LENGTH);
+    }
+
     /** Continues the test. Returns null until it has a result, after which the probe must be closed. */
     public Result poll(final long nowNs)
     {
