@@ -77,6 +77,7 @@ class IdleMarketRetentionTest
         }
 
         assertEquals(Set.of(BTC), NodeConfig.from(Settings.of(cluster.properties(ALPHA))).plainStreams());
+        NodeConfig.from(Settings.of(cluster.properties(ALPHA))).checkDefaultStreams();
     }
 
     @Test
@@ -149,10 +150,14 @@ class IdleMarketRetentionTest
         cluster.market(BTC).append(ALPHA, 1, 8);
         cluster.market(IDLE).append(ALPHA, 3, 8);
         awaitDeleted();
+        Await.until("the missing snapshot is named",
+            () -> belay("status", cluster.directoryOf(ALPHA)).out().contains("market BTC-USD has deleted frames"));
         cluster.market(BTC).snapshot(ALPHA, 1);
 
         replaceDisk(BETA);
         cluster.alpha().crash();
+        assertTrue(assertThrows(ConfigException.class, () -> cluster.start(ALPHA, "belay.market.snapshots", "NONE"))
+            .getMessage().contains("would discard the snapshots of market 'BTC-USD'"));
         cluster.market(IDLE).operate("promote", BETA);
         assertRetired(reader(BETA, ReadPosition.before(1)));
         assertEquals(4, cluster.market(IDLE).append(BETA, 1, 8));

@@ -7,8 +7,11 @@ import io.belay.driver.LinkConfig;
 import io.belay.files.cold.ColdConfig;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.SnapshotConfig;
+import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
+import io.belay.journal.StoredSnapshot;
 import io.belay.journal.WriteMode;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.node.config.Endpoint;
@@ -22,10 +25,12 @@ import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
 import io.belay.transport.Channels;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does
@@ -109,6 +115,7 @@ import java.util.concurrent.TimeUnit;
  * @param scrubIntervalMs     the time between the starts of two passes that verify all sealed files and snapshots
  *                            ({@code belay.journal.scrub.interval}; default 7 days).
  * @param plainStreams        the markets that have no snapshots ({@code belay.market.NAME.snapshots=NONE}; none by default).
+ * @param defaultStreams      those of them that are declared only by {@code belay.market.snapshots=NONE}.
  * @param coldKeepMs          the age at which their backups expire; 0 for never ({@code belay.files.cold.keep}; default 0).
  */
 @PublicApi
@@ -150,6 +157,7 @@ public record NodeConfig(
     Map<String, Boolean> leaseReads,
     long scrubIntervalMs,
     Set<String> plainStreams,
+    Set<String> defaultStreams,
     long coldKeepMs)
 {
     /** The value of the standby setting for a market that has no standby. */
@@ -287,7 +295,7 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7), Set.of(), 0);
+            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0);
     }
 
     /**
@@ -369,6 +377,8 @@ public record NodeConfig(
             new KvKeys(settings).leaseReads(),
             settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS,
             cold.plainStreams(),
+            cold.plainStreams().stream().filter((market) -> !settings.isSet(marketKey(market, "snapshots")))
+                .collect(Collectors.toUnmodifiableSet()),
             cold.keepMs());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
@@ -527,6 +537,37 @@ public record NodeConfig(
         return new SnapshotConfig(
             directory.resolve(SnapshotFiles.FOLDER), SnapshotConfig.KEPT_COUNT_DEFAULT,
             JournalConfig.RESERVE_BYTES_DEFAULT + 4L * cycleBytes);
+    }
+
+    /**
+     * Checks that the setting for all markets discards no application's snapshots. Reads the node's directory.
+     *
+     * @throws ConfigException if one of the {@link #defaultStreams} has such a snapshot, or that cannot be determined.
+     */
+    public void checkDefaultStreams()
+    {
+        for (final String market : defaultStreams)
+        {
+            if (mayHaveSnapshot(market))
+            {
+                throw new ConfigException("belay.market.snapshots=NONE would discard the snapshots of market '" + market +
+                    "': set " + marketKey(market, "snapshots") + " to APPLICATION to keep them, or to NONE to discard them");
+            }
+        }
+    }
+
+    private boolean mayHaveSnapshot(final String market)
+    {
+        try
+        {
+            final StoredSnapshot newest = new SnapshotFiles(directory.resolve(SnapshotFiles.FOLDER)).newest(MarketId.of(market));
+
+            return null != newest && newest.txid() > 0 && !PlaceholderSnapshot.isPlaceholder(newest.sha256());
+        }
+        catch (final IOException | SnapshotException ex)
+        {
+            return true;
+        }
     }
 
     private static long timerIntervalNs(final Settings settings, final String timerInterval)

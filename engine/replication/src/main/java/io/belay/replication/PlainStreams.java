@@ -23,6 +23,9 @@ final class PlainStreams
     /** How long the entries after a new placeholder are retained, so that the catch-up starts ahead of retention. */
     private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /** How long uncommitted frames are retained without a session, after a start or the loss of the owner. */
+    private static final long REJOIN_NS = TimeUnit.MINUTES.toNanos(10);
+
     private final Journal journal;
     private final SnapshotStore store;
     private final SnapshotRetentionGuard guard;
@@ -37,6 +40,8 @@ final class PlainStreams
         SnapshotHead handled;
         boolean isHeld;
         long heldNs;
+        boolean isStarted;
+        long replicaNs;
 
         PlainStream(final long marketId, final SharedMarketStates.SharedState sharedState)
         {
@@ -62,6 +67,7 @@ final class PlainStreams
     void add(final long marketId, final SharedMarketStates.SharedState sharedState)
     {
         streams.add(new PlainStream(marketId, sharedState));
+        guard.retainAfter(marketId, 0);
     }
 
     void doWork(final long nowNs)
@@ -84,8 +90,10 @@ final class PlainStreams
 
             // No reader has seen the uncommitted frames. A node that is no replica would never learn of their commit.
             final SharedMarketStates.SharedState state = stream.sharedState;
+            stream.replicaNs = !stream.isStarted || state.isOwned() || !state.isIdle() ? nowNs : stream.replicaNs;
+            stream.isStarted = true;
             guard.retainAfter(
-                stream.marketId, state.isOwned() || !state.isIdle() ? state.watermarks().committedTxid() : Long.MAX_VALUE);
+                stream.marketId, nowNs - stream.replicaNs < REJOIN_NS ? state.watermarks().committedTxid() : Long.MAX_VALUE);
         }
     }
 

@@ -159,6 +159,7 @@ public final class FilesSettings
             return null;
         }
 
+        node.checkDefaultStreams();
         final Supplier<Stream<NodeStatus.Market>> rows = () -> NodeStatus.read(node.directory()).markets().stream();
 
         return new BackedUpNode(node.directory(),

@@ -105,6 +105,7 @@ public final class NodeWiring implements AutoCloseable
     private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private final FileSnapshotStore snapshots;
     private final Replication replication;
+    private final MissingSnapshotProbe missingSnapshots;
     private final ControlEntryRetentionAgent controlEntries;
     private final Long2ObjectHashMap<MarketGauges> marketGauges = new Long2ObjectHashMap<>();
     private final SecondTimer ownerSecond = new SecondTimer(nanoClock);
@@ -134,6 +135,8 @@ public final class NodeWiring implements AutoCloseable
         final NodeErrors errors,
         final NodeFailureHandler failures)
     {
+        config.checkDefaultStreams();
+        missingSnapshots = new MissingSnapshotProbe(journal, config);
         this.config = config;
         this.instance = instance;
         this.roles = roles;
@@ -174,6 +177,7 @@ public final class NodeWiring implements AutoCloseable
     private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
         controlEntries.onNewestSnapshot(marketId, replication.snapshots().isPlainStream(marketId) ? null : snapshot);
+        missingSnapshots.onNewestSnapshot(marketId, snapshot);
         final boolean isOlder = marketGauges.get(marketId).publishSnapshot(snapshot);
         if (null != files)
         {
@@ -315,6 +319,7 @@ public final class NodeWiring implements AutoCloseable
         tasks.watch(new RetentionProbe(
             journal, config.journal(), this::retentionHolds, config.journal().directory().toFile()::getUsableSpace));
         tasks.watch("snapshot-replication", replication.snapshots()::replicationError);
+        tasks.watch(missingSnapshots);
         tasks.watch("event-log", eventLog::writeError);
         paths = new PathMonitor(config, links, replication.owner(), errors::note, gauges, nanoClock);
         tasks.watch("path-mtu", paths::problem);

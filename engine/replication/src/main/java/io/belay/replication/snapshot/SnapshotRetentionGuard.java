@@ -19,6 +19,7 @@ public final class SnapshotRetentionGuard
     private final LongConsumer retainFrom;
     private final Long2LongHashMap stored = new Long2LongHashMap(NONE);
     private final Long2LongHashMap storedTxids = new Long2LongHashMap(NONE);
+    private final Long2LongHashMap streamTxids = new Long2LongHashMap(NONE);
     private final Long2LongHashMap inProgress = new Long2LongHashMap(NONE);
     private final Long2LongHashMap sequences = new Long2LongHashMap(Long.MAX_VALUE);
     private long nextNs;
@@ -52,10 +53,13 @@ public final class SnapshotRetentionGuard
         publishLimit();
     }
 
-    /** Retains the frames of a market without snapshots after a txid, from the next periodic update on. */
+    /** Retains the frames of a plain stream after a txid, from the next update on; the first call applies at once. */
     public void retainAfter(final long marketId, final long txid)
     {
-        storedTxids.put(marketId, txid);
+        if (NONE == streamTxids.put(marketId, txid))
+        {
+            publishLimit();
+        }
     }
 
     /** Records that a market has no usable snapshot left. */
@@ -108,15 +112,20 @@ public final class SnapshotRetentionGuard
     private synchronized void publishLimit()
     {
         sequences.clear();
-        for (final Long2LongHashMap.EntryIterator i = storedTxids.entrySet().iterator(); i.hasNext();)
+        retainFrames(storedTxids);
+        retainFrames(streamTxids);
+        retain(stored);
+        retain(inProgress);
+        retainFrom.accept(sequences.minValue());
+    }
+
+    private void retainFrames(final Long2LongHashMap txids)
+    {
+        for (final Long2LongHashMap.EntryIterator i = txids.entrySet().iterator(); i.hasNext();)
         {
             i.next();
             sequences.put(i.getLongKey(), journal.sequenceAfterTxid(i.getLongKey(), i.getLongValue()));
         }
-
-        retain(stored);
-        retain(inProgress);
-        retainFrom.accept(sequences.minValue());
     }
 
     private void retain(final Long2LongHashMap positions)
