@@ -12,6 +12,9 @@ final class BaseRtt
     private long latestNs;
     private boolean wasBusy;
     private long busyNs;
+    private CongestionWindow largest;
+    private long largestBytes;
+    private long largestNs;
     private long lastReplyNs;
     private long silenceNs;
     private long silenceEndNs;
@@ -49,6 +52,19 @@ final class BaseRtt
     boolean mayRise(final long nowNs)
     {
         return !wasBusy || nowNs - busyNs > BUSY_NS + latestNs;
+    }
+
+    /** Records what a stream has delivered in a round trip, and returns whether another stream delivers clearly more. */
+    boolean hasLargerStream(final CongestionWindow stream, final long bytes, final long nowNs)
+    {
+        if (null == largest || stream.equals(largest) || bytes >= largestBytes || nowNs - largestNs > 2 * latestNs)
+        {
+            largest = stream;
+            largestBytes = bytes;
+            largestNs = nowNs;
+        }
+
+        return bytes < largestBytes - largestBytes / 4;
     }
 
     void set(final long rttNs)

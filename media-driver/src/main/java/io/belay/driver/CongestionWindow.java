@@ -97,6 +97,9 @@ final class CongestionWindow
         // during an fsync, and a smaller window would then only reduce the throughput.
         final long rttLimitNs =
             reorderedRoundsLeft > 0 ? Long.MAX_VALUE : baseRttNs + baseRttNs / 4 + QUEUE_NS + 2 * roundSilenceNs;
+        // The largest stream makes room, so that live entries get their share beside a bulk transfer.
+        final boolean isSmaller = baseRtt.hasLargerStream(this, deliveredBytes, nowNs);
+        final boolean isLimiting = wasBlockedInRound && (wasPacedInRound || deliveredBytes >= bytes / 2);
         final double lossRate = (double)lostBytes / Math.max(sentBytes, LOSS_SAMPLE_BYTES);
         if (lossRate > LOSS_RATE_MAX)
         {
@@ -104,11 +107,11 @@ final class CongestionWindow
             decrease(1 - LOSS_RATE_MAX - lossRate);
             lossPosition = sentPosition;
         }
-        else if (roundRttNs > rttLimitNs)
+        else if (roundRttNs > rttLimitNs && !isSmaller)
         {
             onQueue(rttLimitNs, nowNs);
         }
-        else if (rttNs <= rttLimitNs && wasBlockedInRound && (wasPacedInRound || deliveredBytes >= bytes / 2))
+        else if (isLimiting && (rttNs <= rttLimitNs || isSmaller))
         {
             increase(lossRate > LOSS_RATE_MAX / 2 || rttNs - baseRttNs > (rttLimitNs - baseRttNs) / 2);
         }

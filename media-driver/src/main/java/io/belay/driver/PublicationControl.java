@@ -26,7 +26,7 @@ import org.agrona.concurrent.status.CountersManager;
 final class PublicationControl implements FlowControl
 {
     private static final int SHORT_DATAGRAM_BYTES = 1024;
-    private static final long RECEIVER_TIMEOUT_NS = 1_000_000_000;
+    private static final long RECEIVER_TIMEOUT_NS = 500_000_000;
 
     private final FlowControl flowControl;
     private final ProbeFrames frames;
@@ -51,6 +51,7 @@ final class PublicationControl implements FlowControl
     private boolean isMultiDestination;
     private long receiverId;
     private long receiverChangeNs;
+    private long statusNs;
 
     PublicationControl(
         final FlowControl flowControl,
@@ -192,12 +193,13 @@ final class PublicationControl implements FlowControl
     {
         if (receiverId != message.receiverId())
         {
-            hasSeveralReceivers = isMultiDestination && 0 != receiverId;
+            hasSeveralReceivers = isMultiDestination && 0 != receiverId && nowNs - statusNs < RECEIVER_TIMEOUT_NS;
             flight = hasSeveralReceivers ? flight : new BytesInFlight(baseRtts.apply(receiver));
             receiverId = message.receiverId();
             receiverChangeNs = nowNs;
         }
 
+        statusNs = nowNs;
         hasSeveralReceivers &= nowNs - receiverChangeNs < RECEIVER_TIMEOUT_NS;
 
         return flowControl.onStatusMessage(message, receiver, senderLimit, initialTermId, positionBitsToShift, nowNs);

@@ -13,6 +13,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.HeaderFlyweight;
 import io.belay.driver.SimulatedLink.Unchanged;
+import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -270,7 +271,7 @@ class LossRecoveryTest
         NONE     | 200    | 256       | 0        | 0      | 1.02           | 5        | 0.95
         RECEIVER | 200    | 256       | 0        | 0      | 1.02           | 5        | 0.95
         NONE     | 200    | 256       | 0        | 5      | 1.1            | 6        | 0.9
-        RECEIVER | 200    | 256       | 0        | 1      | 1.1            | 6        | 0.3
+        RECEIVER | 200    | 256       | 0        | 1      | 1.1            | 6        | 0.9
         NONE     | 200    | 32        | 0        | 0      | 1.2            | 2        | 0.8
         NONE     | 50     | 256       | 20       | 0      | 1.25           | 30       | 0.75
         NONE     | 50     | 64        | 20       | 0      | 1.25           | 30       | 0.5
@@ -323,15 +324,68 @@ class LossRecoveryTest
         assertWithin(1, 40, awaitAll(), "ms");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 30", "20, 100"})
+    void shouldKeepUpWithSteadyMessagesBesideABulkStream(final int delayMs, final int msMax) throws IOException
+    {
+        start(Unchanged.NONE);
+        link.stepNs = MS;
+        link.forward.megabits = 34;
+        link.forward.delayNs = delayMs * MS;
+        link.back.delayNs = delayMs * MS;
+        run(300, 1);
+        bulkSubscriptions.add(link.receiver.addSubscription(link.receiverChannel(), 11));
+        bulkPublications.add(link.sender.addExclusivePublication(link.senderChannel("2m"), 11));
+        run(3_000, 1);
+        latencyNsMax = 0;
+        run(1_000, 1);
+
+        assertWithin(1, msMax, awaitAll(), "ms");
+    }
+
     /** A node uses such a channel if its peer's name is not known when it starts. */
-    @Test
-    void shouldRetransmitOnceOnALongLinkToAManualDestination() throws IOException
+    private void startWithManualDestination() throws IOException
     {
         link = new SimulatedLink(Unchanged.NONE, LinkConfig.PLAIN);
         subscription = link.receiver.addSubscription(link.receiverChannel(), 10);
-        publication = link.sender.addExclusivePublication("aeron:udp?control-mode=manual|term-length=64k", 10);
+        publication = link.sender.addExclusivePublication("aeron:udp?control-mode=manual|term-length=2m", 10);
         publication.addDestination(link.destination());
         link.stepNs = MS;
+    }
+
+    @Test
+    void shouldKeepTheWindowWhenAManualDestinationRestarts() throws IOException
+    {
+        startWithManualDestination();
+        run(200, 0);
+        subscription.close();
+        run(3_000, 0);
+        subscription = link.receiver.addSubscription(link.receiverChannel(), 10);
+        run(200, 0);
+        link.forward.megabits = 50;
+
+        assertWithin(1, 20, run(100, 1_000), "ms in the queue");
+    }
+
+    @Test
+    void shouldNotLetOneBadLinkSlowTheOtherDestinations() throws IOException
+    {
+        startWithManualDestination();
+        final String direct = "aeron:udp?endpoint=127.0.0.1:" + UdpPorts.free();
+        bulkSubscriptions.add(subscription);
+        subscription = link.receiver.addSubscription(direct, 10);
+        publication.addDestination(direct);
+        run(400, 0);
+        link.forward.lossPercent = 30;
+        run(50, 30);
+
+        assertWithin(1, 2, awaitAll(), "ms");
+    }
+
+    @Test
+    void shouldRetransmitOnceOnALongLinkToAManualDestination() throws IOException
+    {
+        startWithManualDestination();
         link.back.delayNs = 150 * MS;
         run(400, 0);
         link.forward.drops = first(1, (datagram) -> datagram.length > SHORT);
