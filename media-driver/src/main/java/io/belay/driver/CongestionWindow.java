@@ -97,7 +97,7 @@ final class CongestionWindow
         // during an fsync, and a smaller window would then only reduce the throughput.
         final long rttLimitNs =
             reorderedRoundsLeft > 0 ? Long.MAX_VALUE : baseRttNs + baseRttNs / 4 + QUEUE_NS + 2 * roundSilenceNs;
-        // The largest stream makes room, so that live entries get their share beside a bulk transfer.
+        // Only the largest stream slows down, so that live entries get their share beside a bulk transfer.
         final boolean isSmaller = baseRtt.hasLargerStream(this, deliveredBytes, nowNs);
         final boolean isLimiting = wasBlockedInRound && (wasPacedInRound || deliveredBytes >= bytes / 2);
         final double lossRate = (double)lostBytes / Math.max(sentBytes, LOSS_SAMPLE_BYTES);
