@@ -21,7 +21,6 @@ import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.CycleName;
 import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeRefusedException;
 import io.belay.transport.Await;
 import io.belay.wire.TestLevel;
 import org.agrona.IoUtil;

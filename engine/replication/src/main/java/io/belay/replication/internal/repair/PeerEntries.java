@@ -75,7 +75,7 @@ public final class PeerEntries implements EntrySource
             .forEach((peer) -> connected.put(peer, new RepairPublisher(peers.get(peer))));
         if (connected.isEmpty())
         {
-            throw new IOException("no other node responds. Check that one is running version 0.4.0 or later, and is reachable");
+            throw new IOException("no other node responds. Check that a node runs version 0.4.0 or later, and is reachable");
         }
 
         return connected;

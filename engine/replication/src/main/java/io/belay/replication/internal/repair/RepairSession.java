@@ -17,7 +17,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Answers one RepairRequest, with a single pass over the local journal for all of its markets. The pass skips local damage, so
+ * Answers one RepairRequest, with a single scan of the local journal for all of its markets. The scan skips local damage, so
  * two nodes can repair each other. Not thread-safe.
  */
 final class RepairSession implements AutoCloseable
@@ -30,7 +30,7 @@ final class RepairSession implements AutoCloseable
     private final Journal journal;
     private final SharedMarketStates sharedStates;
     private final RepairPublisher publisher;
-    /** For each market, the ranges that the pass has not yet left behind, in ascending order. */
+    /** For each market, the ranges that the scan has not yet left behind, in ascending order. */
     private final Long2ObjectHashMap<ArrayDeque<MissingRange>> ranges = new Long2ObjectHashMap<>();
     private final EntryHandler onEntry = this::onEntry;
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
