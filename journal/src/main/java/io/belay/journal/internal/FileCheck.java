@@ -17,6 +17,8 @@ import io.belay.wire.Entry;
 /** Verifies a file from the device, one chunk per step. The file consists of sections that each have a digest or a checksum. */
 final class FileCheck implements ScrubTarget.Check
 {
+    /** The digest yields the CPU after each update. This many bytes take 10 to 50 microseconds. */
+    private static final int BYTES_PER_YIELD = 16 << 10;
     private static final int SUMMARY_CRC_OFFSET = Entry.HEADER_LENGTH + CycleSummaryDecoder.crc32cEncodingOffset();
     private static final int SUMMARY_SHA_OFFSET = Entry.HEADER_LENGTH + CycleSummaryDecoder.sha256EncodingOffset();
     private static final int CLIENTS_HEAD_LENGTH = Entry.HEADER_LENGTH + ClientWindowsDecoder.BLOCK_LENGTH;
@@ -120,7 +122,7 @@ final class FileCheck implements ScrubTarget.Check
             }
             else
             {
-                read((int)(Math.min(end, sectionEnd) - offset));
+                read((int)Math.min(BYTES_PER_YIELD, Math.min(end, sectionEnd) - offset));
             }
         }
 
