@@ -310,10 +310,11 @@ class ScrubberTest
     }
 
     @Test
-    void shouldRestoreAMissingMarkerBeforeTheNextPass() throws IOException
+    void shouldRestoreACorruptMarkerBeforeTheNextPass() throws IOException
     {
         rig.run();
-        Files.delete(rig.config.directory().resolve("identity"));
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.config.directory().resolve("identity"), 10);
+        rig.nowMs += 10_000;
         rig.run();
 
         assertEquals(rig.journal.journalId(), JournalFiles.open(rig.config.directory()).journalId());

@@ -146,6 +146,8 @@ public final class Scrubber implements Agent
         {
             if (Math.abs(nowMs - savedMs) >= SAVE_MS)
             {
+                // Readers and the next start depend on the markers, so these do not wait for a pass.
+                journalTargets.markers().forEach((marker) -> verifier.verifyNow(marker, nowMs));
                 save();
                 savedMs = nowMs;
             }
