@@ -10,7 +10,6 @@ import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.CycleWriter;
 import io.belay.journal.chronicle.JournalOpener;
-import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.chronicle.Retention;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
@@ -25,6 +24,7 @@ import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.disk.MachineClock;
+import io.belay.journal.internal.access.JournalParts;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
@@ -65,10 +65,11 @@ public final class ChronicleJournal implements Journal
 
     static
     {
-        OpenJournal.register((journal) -> journal.parts);
+        JournalParts.register((journal) -> ((ChronicleJournal)journal).parts);
     }
 
-    private final OpenJournal parts;
+    private final List<Object> parts;
+    private final CycleSealer sealer;
     private final JournalPaths paths;
     private final EpochClock clock;
     private final JournalListener listener;
@@ -126,7 +127,7 @@ public final class ChronicleJournal implements Journal
         retention = new Retention(catalog, paths, journalId, config, clock, disk);
         sharedHolder = retention.newHolder("program");
         trimmer = new EpochTrimmer(catalog);
-        final CycleSealer sealer =
+        sealer =
             new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener);
         housekeeping = new JournalHousekeeping(
             preparer,
@@ -137,7 +138,7 @@ public final class ChronicleJournal implements Journal
             listener,
             clock.wall(),
             (ex) -> fail("housekeeping", ex));
-        parts = new OpenJournal(config, catalog, sealer, disk, housekeeping);
+        parts = List.of(config, catalog, sealer, disk);
     }
 
     /**
@@ -349,7 +350,7 @@ public final class ChronicleJournal implements Journal
             wasRollEarly = fits && !isOld;
             fileFirstSequence = appendedSequence + 1;
         }
-        else if (parts.sealer().isRollRequested(fileFirstSequence) && preparer.isReady())
+        else if (sealer.isRollRequested(fileFirstSequence) && preparer.isReady())
         {
             roll(isBatchFile ? CycleFile.BATCH_FORMAT_VERSION : CycleFile.FORMAT_VERSION);
             fileFirstSequence = appendedSequence + 1;

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.internal.OfflineRepair;

@@ -272,6 +272,9 @@ class ScrubberTest
         }
 
         assertFalse(rig.found.isEmpty());
+        assertTrue(rig.scrubber.backlogBytes() > 0);
+        rig.run();
+        assertEquals(0, rig.scrubber.backlogBytes());
     }
 
     @Test

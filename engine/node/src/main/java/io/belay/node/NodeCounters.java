@@ -95,6 +95,7 @@ public final class NodeCounters
             "journal files and snapshots that are known to be damaged, and have not been repaired"),
         DAMAGE_FOUND(112, "damage-found", "damageFound", Unit.TOTAL, "journal files and snapshots found to be damaged"),
         FILES_REPAIRED(113, "files-repaired", "filesRepaired", Unit.TOTAL, "damaged files that were repaired or replaced"),
+        SCRUB_BACKLOG(119, "scrub-backlog", "scrubBacklogBytes", Unit.COUNT, "bytes of new sealed files not yet verified"),
         /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link io.belay.node.status.LinkStatus.Network}. */

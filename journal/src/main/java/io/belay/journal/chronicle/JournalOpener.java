@@ -27,6 +27,7 @@ import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.WriteCache;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 import io.belay.support.internal.JdkAccess;

@@ -12,7 +12,7 @@ import java.util.Set;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.Sha256;
-import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.CycleName;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;

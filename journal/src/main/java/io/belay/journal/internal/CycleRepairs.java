@@ -10,8 +10,7 @@ import java.util.TreeMap;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
-import io.belay.journal.chronicle.CycleReplacement;
-import io.belay.journal.chronicle.OpenJournal;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.CorruptionAdvice;
 import org.agrona.CloseHelper;
 

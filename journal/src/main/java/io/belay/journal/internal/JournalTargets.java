@@ -6,7 +6,6 @@ import java.util.List;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
-import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.Markets;
-import io.belay.journal.chronicle.CycleReplacement;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalLock;

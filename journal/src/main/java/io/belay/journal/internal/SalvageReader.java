@@ -8,7 +8,6 @@ import io.belay.journal.Cycle;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
-import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.cycle.CycleReader;
 import io.belay.journal.cycle.DurableCycles;
 import io.belay.journal.cycle.JournalPaths;

@@ -3,6 +3,7 @@ package io.belay.journal.internal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -10,9 +11,9 @@ import java.util.stream.Stream;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.StoredSnapshot;
-import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.support.thread.Interrupts;
@@ -48,6 +49,7 @@ public final class Scrubber implements Agent
     private final Set<Integer> suspectCycles = ConcurrentHashMap.newKeySet();
     private final Set<StoredSnapshot> suspectSnapshots = ConcurrentHashMap.newKeySet();
     private volatile String problem;
+    private volatile long backlogBytes;
     private ScrubSchedule.Task task;
     private long refreshedMs;
     private long savedMs;
@@ -137,6 +139,8 @@ public final class Scrubber implements Agent
     private void refresh(final long nowMs)
     {
         schedule.refresh(nowMs);
+        backlogBytes = catalog.all().stream().filter((cycle) -> cycle.firstSequence() > cursor.newestSequence)
+            .map(Cycle::summary).filter(Objects::nonNull).mapToLong(CycleSummary::bytesLength).sum();
         schedule.sample().forEach((target) -> verifier.checkLength(target, nowMs));
         verifier.retryFailed(nowMs);
         journalTargets.repairNewlySealed(nowMs);
@@ -201,6 +205,12 @@ public final class Scrubber implements Agent
     public long scrubbedBytes()
     {
         return verifier.verifiedBytes();
+    }
+
+    /** Returns the size of the files that were sealed after the last new file that has been verified. */
+    public long backlogBytes()
+    {
+        return backlogBytes;
     }
 
     public long damagedCount()

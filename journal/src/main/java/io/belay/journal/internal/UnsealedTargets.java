@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 import io.belay.journal.Cycle;
-import io.belay.journal.chronicle.OpenJournal;
 import io.belay.journal.cycle.CorruptionAdvice;
 
 /**

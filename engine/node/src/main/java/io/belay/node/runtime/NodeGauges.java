@@ -158,6 +158,7 @@ public final class NodeGauges implements AutoCloseable
         set(NodeField.DAMAGED_FILES, scrubber.damage().size());
         set(NodeField.DAMAGE_FOUND, scrubber.damagedCount());
         set(NodeField.FILES_REPAIRED, scrubber.repairedCount());
+        set(NodeField.SCRUB_BACKLOG, scrubber.backlogBytes());
     }
 
     /** Called on the thread of the path monitor, and before that thread starts. */

@@ -1,4 +1,4 @@
-package io.belay.journal.chronicle;
+package io.belay.journal.cycle.internal;
 
 import java.io.IOException;
 import java.nio.file.Files;
