@@ -34,6 +34,8 @@ public final class FaultGoals
     {
         return List.of(
             worst(results, "longest pause at 1 % loss, 20,000 appends/s", "ms", atMost(250, 20), WITH_LOSS + ".pause"),
+            results.goal("rate reached at 1 % loss", "/s", Bounds.atLeast(19_800, 19_950),
+                results.loop(WITH_LOSS, false, Measurement::rate), Results.NOT_MEASURED),
             slowestAppend(results, WITH_LOSS, "1 % loss"),
             results.goal("p99 of single appends at 1 % loss", "ms", atMost(10, 2),
                 results.loop(WITH_LOSS, true, (each) -> each.p99Ns() / 1e6), Results.NOT_MEASURED));
@@ -74,7 +76,7 @@ public final class FaultGoals
 
     /**
      * The benchmark's client waits longer than a default client, whose appends fail after 2 s. Latency is measured from the
-     * scheduled send time, so a load that falls behind its rate also misses this goal.
+     * scheduled send time, so a load that falls 2 s behind its schedule also misses this goal.
      */
     private static Goal slowestAppend(final Results results, final String system, final String condition)
     {

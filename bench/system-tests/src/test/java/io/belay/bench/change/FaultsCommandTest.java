@@ -51,9 +51,11 @@ class FaultsCommandTest
         assertEquals(0, bench("--quick"), output::toString);
 
         final BenchFile found = BenchJson.readBench(directory.resolve("faults.json"));
-        assertEquals(13, found.goals().stream().filter((goal) -> 1 == goal.rounds()).count(), output::toString);
+        assertEquals(14, found.goals().stream().filter((goal) -> 1 == goal.rounds()).count(), output::toString);
         assertTrue(found.measurements().stream().anyMatch(
             (each) -> "belay-delay".equals(each.system()) && each.p50Ns() > 36_000_000), output::toString);
+        assertTrue(found.figures().stream().anyMatch(
+            (each) -> "loss.dropped".equals(each.name()) && each.value() > 0), output::toString);
         assertTrue(found.figures().stream().anyMatch(
             (each) -> FaultGoals.CATCH_UP_BYTES.equals(each.name()) && each.value() > 1), output::toString);
     }
