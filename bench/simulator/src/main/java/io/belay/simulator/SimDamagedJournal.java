@@ -127,6 +127,12 @@ final class SimDamagedJournal implements Journal, SalvageReader.Source
     }
 
     @Override
+    public long sequenceAfterTxid(final long marketId, final long txid)
+    {
+        return journal.sequenceAfterTxid(marketId, txid);
+    }
+
+    @Override
     public long firstTxid(final long marketId)
     {
         return journal.firstTxid(marketId);

@@ -1,10 +1,5 @@
 package io.belay.fanout;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
-
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EpochChain;
@@ -15,8 +10,14 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Watermarks;
 import io.belay.support.api.Internal;
 import io.belay.support.thread.Interrupts;
+import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Stores frames in the reader's own journal before delivering them. Whole entries from the upstream source are appended and
@@ -151,8 +152,20 @@ public final class JournaledFrames implements FrameSource
                 frames.add(frame.market(), ReadPosition.BEGINNING); // The node has restarted with an additional market.
             }
 
-            append(frame.entry());
+            if (0 != history.lastPosition() || canBeginJournal(frame))
+            {
+                append(frame.entry());
+            }
         }
+    }
+
+    /** A market's history takes its txid only from a frame or an EpochStart. Without that txid the reader could not resume. */
+    private boolean canBeginJournal(final CommittedFrame frame)
+    {
+        final int templateId = Entry.templateId(frame.entry(), 0);
+
+        return Entry.WAL_FRAME == templateId || Entry.EPOCH_START == templateId ||
+            !ReadPosition.BEGINNING.equals(frames.positions().get(frame.market()));
     }
 
     private void append(final DirectBuffer entry)
