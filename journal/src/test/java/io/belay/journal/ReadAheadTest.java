@@ -10,10 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.cycle.ReadAhead;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +141,43 @@ class ReadAheadTest
         journal.retireBefore(5);
 
         assertThrows(EntryRetiredException.class, () -> journal.readAhead(4));
+    }
+
+    /** A standby that keeps losing its session starts a catch-up every few seconds, and a node hardly ever collects garbage. */
+    @Test
+    void shouldReuseTheBuffersOfClosedReaders() throws InterruptedException
+    {
+        final MemoryJournal journal = new MemoryJournal(1);
+        Journals.append(journal, frames, 1, 10);
+        journal.sync();
+        final Set<DirectBuffer> buffers = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int i = 0; i < 40; i++)
+        {
+            final Set<Thread> earlier = Thread.getAllStackTraces().keySet();
+            try (JournalReader reader = ReadAhead.start(journal.readAhead(1)))
+            {
+                while (1 == reader.nextSequence())
+                {
+                    reader.poll((sequence, buffer, offset, length) ->
+                    {
+                        buffers.add(buffer);
+                        assertTrue(expected.matches(buffer, offset, length, sequence));
+
+                        return true;
+                    }, 1);
+                }
+            }
+
+            for (final Thread thread : Thread.getAllStackTraces().keySet())
+            {
+                if (!earlier.contains(thread) && "belay-read-ahead".equals(thread.getName()))
+                {
+                    thread.join();
+                }
+            }
+        }
+
+        assertTrue(buffers.size() < 30, () -> "40 readers used " + buffers.size() + " buffers");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.belay.journal.cycle;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.journal.EntryHandler;
@@ -8,6 +10,7 @@ import io.belay.journal.disk.BackgroundThread;
 import io.belay.support.thread.Daemons;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
@@ -29,7 +32,15 @@ public final class ReadAhead implements JournalReader
     /** Sleep while all batches are full. A host with a CPU quota charges a sleep of less than 200 µs as running time. */
     private static final long AHEAD_PARK_NS = 500_000;
 
+    /**
+     * The batches of closed readers. Only a garbage collection would free them, and a standby that keeps losing its session
+     * starts a catch-up every few seconds.
+     */
+    private static final ManyToManyConcurrentArrayQueue<Batch> SPARE = new ManyToManyConcurrentArrayQueue<>(BATCHES);
+
     private final JournalReader source;
+    /** All batches of this reader. Only the background thread uses the list. */
+    private final List<Batch> batches = new ArrayList<>();
     private final OneToOneConcurrentArrayQueue<Batch> full = new OneToOneConcurrentArrayQueue<>(BATCHES);
     private final OneToOneConcurrentArrayQueue<Batch> empty = new OneToOneConcurrentArrayQueue<>(BATCHES);
     private volatile Throwable failure;
@@ -88,10 +99,6 @@ public final class ReadAhead implements JournalReader
     {
         this.source = source;
         nextSequence = source.nextSequence();
-        for (int i = 0; i < BATCHES; i++)
-        {
-            empty.add(new Batch());
-        }
     }
 
     /**
@@ -113,13 +120,14 @@ public final class ReadAhead implements JournalReader
         try (source)
         {
             int idle = 0;
+            Batch batch = null;
             while (!isClosed)
             {
-                final Batch batch = empty.peek();
+                batch = null == batch ? takeEmptyBatch() : batch;
                 if (null != batch && fill(batch))
                 {
-                    empty.remove();
                     full.add(batch);
+                    batch = null;
                     idle = 0;
                     BackgroundThread.yieldCpu(); // Yields every few hundred microseconds.
                 }
@@ -132,11 +140,30 @@ public final class ReadAhead implements JournalReader
                     BackgroundThread.yieldCpu();
                 }
             }
+
+            batches.forEach(Batch::clear);
+            batches.forEach(SPARE::offer);
         }
         catch (final RuntimeException | Error ex)
         {
             failure = ex; // Thrown to the consumer after all entries that were read before it.
         }
+    }
+
+    /** Returns null if all batches are full. Allocating them on this thread keeps the page faults away from the consumer. */
+    private Batch takeEmptyBatch()
+    {
+        final Batch returned = empty.poll();
+        if (null != returned || BATCHES == batches.size())
+        {
+            return returned;
+        }
+
+        final Batch spare = SPARE.poll();
+        final Batch batch = null == spare ? new Batch() : spare;
+        batches.add(batch);
+
+        return batch;
     }
 
     /**
@@ -169,7 +196,7 @@ public final class ReadAhead implements JournalReader
     public int poll(final EntryHandler handler, final int countLimit)
     {
         int count = 0;
-        while (count < countLimit && ensureBatch() && current.deliver(handler, nextSequence))
+        while (count < countLimit && !isClosed && ensureBatch() && current.deliver(handler, nextSequence))
         {
             nextSequence++;
             count++;
@@ -218,7 +245,7 @@ public final class ReadAhead implements JournalReader
         return nextSequence;
     }
 
-    /** Signals the background thread to stop, without waiting for it. */
+    /** Signals the background thread to stop, without waiting for it. An entry handler must not call it. */
     @Override
     public void close()
     {
