@@ -232,23 +232,20 @@ class SleeperTest
         return isOftenAwake(sleeper, () -> {});
     }
 
-    /** Returns whether an idle sleeper wakes more than ten times in 100 ms. A busy machine gets several attempts. */
+    /** Returns whether an idle sleeper keeps sleeping for less than its maximum. A busy machine only makes sleeps longer. */
     private static boolean isOftenAwake(final Sleeper sleeper, final Runnable before)
     {
-        int most = 0;
-        for (int attempt = 0; most <= 10 && attempt < 5; attempt++)
+        final int doublingCalls = 10; // Each of the first sleeps is twice as long as the one before.
+        int shortSleeps = 0;
+        for (int i = 0; i < doublingCalls + 25; i++)
         {
-            int count = 0;
-            for (final long startNs = System.nanoTime(); System.nanoTime() - startNs < 100_000_000; count++)
-            {
-                before.run();
-                sleeper.idle(0);
-            }
-
-            most = Math.max(most, 0 == attempt ? 0 : count); // Each of the first sleeps is twice as long as the one before.
+            before.run();
+            final long startNs = System.nanoTime();
+            sleeper.idle(0);
+            shortSleeps += i >= doublingCalls && System.nanoTime() - startNs < 10_000_000 ? 1 : 0;
         }
 
-        return most > 10;
+        return shortSleeps > 3;
     }
 
     @Test
