@@ -243,7 +243,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Markets whose uploads to the cold tier are failing or late: {{ $value }}."
+          summary: "Markets whose backups in the cold tier are failing or late: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/backup-failing.md#uploads-fail-or-are-late"
       - alert: BelayBackupUnknown
         expr: |-

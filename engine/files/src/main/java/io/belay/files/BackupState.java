@@ -38,6 +38,8 @@ final class BackupState
         volatile UploadProgress progress = UploadProgress.NONE;
         /** The reason why this market's uploads are failing, or empty if they are not. */
         volatile String error = "";
+        /** The reason why this market's old objects are not deleted, or empty. It does not delay uploads. */
+        volatile String pruneError = "";
         /** Unix time in milliseconds at which the uploader stopped reading this market, or 0 while it is reading. */
         volatile long unreadSinceMs;
         volatile CheckResult lastCheck = CheckResult.unknown("not checked yet");
@@ -72,7 +74,7 @@ final class BackupState
             final long pendingSinceMs = LongStream.of(point.pendingSinceMs(), market.unreadSinceMs,
                 nowMs - knownMs >= UNREAD_MS_MIN ? knownMs : 0).filter((ms) -> ms > 0).min().orElse(0);
             final boolean isExplainedByProblem = RecoveryPoint.State.UNKNOWN == point.state() && !problem.isEmpty();
-            final String reason = Stream.of(isExplainedByProblem ? "" : point.reason(), problem, market.error)
+            final String reason = Stream.of(isExplainedByProblem ? "" : point.reason(), problem, market.error, market.pruneError)
                 .filter((text) -> !text.isEmpty()).distinct().collect(Collectors.joining("; "));
             points.put(name, new RecoveryPoint(point.state(), point.txid(), point.timeMs(), pendingSinceMs, reason));
         });

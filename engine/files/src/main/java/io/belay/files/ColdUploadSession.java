@@ -41,7 +41,7 @@ final class ColdUploadSession implements SupervisedWorker.Session
     private static final int BATCH = 4_096;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(2);
-    private static final long DELETE_RETRY_NS = TimeUnit.HOURS.toNanos(1);
+    private static final long DELETE_RETRY_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int OWNER_CHECKS_PER_INTERVAL = 10;
 
     private final ColdContext context;
@@ -288,6 +288,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
                 markets.values().forEach(MarketUpload::publishProgress);
                 return;
             }
+
+            market.publishDeleteRefusal(store.deleteRefusal(market.name));
         }
 
         if (!isFlush)

@@ -179,6 +179,13 @@ final class MarketUpload implements AutoCloseable
         }
     }
 
+    /** Publishes why the market's old objects are not deleted; null if they are. */
+    void publishDeleteRefusal(final IOException refusal)
+    {
+        state.pruneError = null == refusal ? "" : "old objects are not pruned because a delete was refused: " +
+            SupervisedWorker.describe(refusal) + ". Allow deletes, or set belay.files.cold.snapshots=0 to keep all objects";
+    }
+
     void onFailure(final Exception failure)
     {
         final long nowNs = System.nanoTime();

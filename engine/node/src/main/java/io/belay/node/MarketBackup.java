@@ -30,7 +30,7 @@ public record MarketBackup(State state, long txid, long timeMs, long pendingMs, 
     {
         /** A rebuild would succeed, and would lack only the most recent entries. */
         OK,
-        /** Uploads fail, but the recovery point is not old yet. */
+        /** Uploads or deletes fail, but the recovery point is not old yet. */
         FAILING,
         /** Committed entries have waited too long for their upload. */
         OLD,

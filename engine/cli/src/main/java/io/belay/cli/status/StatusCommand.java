@@ -89,7 +89,7 @@ import java.util.concurrent.Callable;
         "",
         "With a cold tier, a table shows each market's recovery point: the txid and time",
         "that a rebuild would reach. PENDING is the age of the oldest entry that is not",
-        "yet uploaded. BACKUP is OK, FAILING (uploads fail), OLD (uploads are late),",
+        "yet uploaded. BACKUP is OK, FAILING (uploads or deletes fail), OLD (late),",
         "UNKNOWN, BROKEN (a rebuild would fail) or CONFLICT (diverged logs). It affects",
         "the exit status once 'belay files run' has reported in this node's directory.",
         "",

@@ -3,8 +3,10 @@ package io.belay.files.cold;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -14,6 +16,7 @@ import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.wire.MarketId;
 
 /**
  * Wraps an object store for the cold tier's writers. Objects known to be corrupt are omitted from listings, so that they are
@@ -28,6 +31,7 @@ public final class GuardedStore implements SegmentStore
     private final Consumer<String> log;
     /** The market prefixes in which a delete has been refused since the last {@link #retryDeletes}. */
     private final Set<String> refusedPrefixes = new HashSet<>();
+    private final Map<String, IOException> refusalsByPrefix = new HashMap<>();
     private boolean isRefusalLogged;
 
     /**
@@ -51,6 +55,12 @@ public final class GuardedStore implements SegmentStore
     public void retryDeletes()
     {
         refusedPrefixes.clear();
+    }
+
+    /** Returns why the last attempt to prune an object of a market was refused, or null if it was not. */
+    public IOException deleteRefusal(final String market)
+    {
+        return refusalsByPrefix.isEmpty() ? null : refusalsByPrefix.get(MarketId.toHex(MarketId.of(market)));
     }
 
     @Override
@@ -89,7 +99,7 @@ public final class GuardedStore implements SegmentStore
             return store.write(name, content);
         }
 
-        final boolean isDeleted = mayDelete && tryDelete(name);
+        final boolean isDeleted = mayDelete && null == tryDelete(name);
         if (store.write(name, content) || isDeleted)
         {
             corrupt.remove(name);
@@ -114,18 +124,30 @@ public final class GuardedStore implements SegmentStore
     public void delete(final String name) throws IOException
     {
         final String marketPrefix = name.substring(0, name.indexOf('/'));
-        if (mayDelete && !refusedPrefixes.contains(marketPrefix) && !tryDelete(name))
+        if (!mayDelete || refusedPrefixes.contains(marketPrefix))
         {
+            return;
+        }
+
+        final IOException refusal = tryDelete(name);
+        if (null == refusal)
+        {
+            refusalsByPrefix.remove(marketPrefix);
+        }
+        else
+        {
+            refusalsByPrefix.put(marketPrefix, refusal);
             refusedPrefixes.add(marketPrefix);
         }
     }
 
-    private boolean tryDelete(final String name) throws IOException
+    /** Returns the refusal, or null if the object was deleted. */
+    private IOException tryDelete(final String name) throws IOException
     {
         try
         {
             store.delete(name);
-            return true;
+            return null;
         }
         catch (final AccessRefusedException | FileSystemException ex)
         {
@@ -136,7 +158,7 @@ public final class GuardedStore implements SegmentStore
             }
 
             isRefusalLogged = true;
-            return false;
+            return ex;
         }
     }
 

@@ -5,6 +5,7 @@ import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,6 +62,26 @@ class ColdRetentionTest extends ColdRig
 
         assertEquals(1, log.size(), log::toString);
         assertRebuilt(node, 1);
+    }
+
+    @Test
+    void shouldReportRefusedDeleteUntilOneSucceedsUnlessDeletesAreDisabled() throws IOException
+    {
+        final String name = new ObjectName(ObjectName.Kind.REST, MarketId.of("TICKS"), 1, 2, 1).toString();
+        final GuardedStore archive = new GuardedStore(store, false, corrupt, log::add);
+        final GuardedStore pruned = new GuardedStore(store, true, corrupt, log::add);
+        store.refuseDeletes();
+        archive.delete(name);
+        pruned.delete(name);
+        pruned.retryDeletes();
+
+        assertEquals(name + " is locked", pruned.deleteRefusal("TICKS").getMessage());
+        assertNull(pruned.deleteRefusal("OTHER"));
+        assertNull(archive.deleteRefusal("TICKS"));
+
+        store.allowDeletes();
+        pruned.delete(name);
+        assertNull(pruned.deleteRefusal("TICKS"));
     }
 
     /** Frames are a second apart. */

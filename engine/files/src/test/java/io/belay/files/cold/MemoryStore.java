@@ -43,6 +43,11 @@ public final class MemoryStore implements SegmentStore
         refusesDeletes = true;
     }
 
+    void allowDeletes()
+    {
+        refusesDeletes = false;
+    }
+
     /** Returns a store with the same objects and no faults. */
     public MemoryStore copy()
     {
