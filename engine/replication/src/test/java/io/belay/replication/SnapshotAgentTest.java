@@ -14,6 +14,7 @@ import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotReader;
 import io.belay.journal.SnapshotReceipt;
+import io.belay.journal.SnapshotWriter;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.replication.snapshot.SnapshotTask;
 import io.belay.sbe.client.MessageHeaderEncoder;
@@ -114,6 +115,31 @@ class SnapshotAgentTest
         start(FileSnapshotStore.open(config, errors::add));
         work();
         assertEquals(1, retainedFrom);
+    }
+
+    @Test
+    void shouldPublishSnapshotAndReleaseEntriesWhenScrubberRestoresIt(@TempDir final Path directory)
+    {
+        final FileSnapshotStore store = FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add);
+        start(store);
+        begin(1, 15);
+        begin(1, 15);
+        final SnapshotHead head = store.head(store.newest(MARKET, 15));
+        store.setAsideDamaged(store.newest(MARKET, 15));
+        announced.clear();
+        agent.onSnapshotsChanged(MARKET);
+        work();
+
+        try (SnapshotWriter writer = store.begin(head, 1))
+        {
+            writer.write(new UnsafeBuffer(new byte[]{15}), 0, 1);
+            writer.commit(head.sha256());
+        }
+
+        agent.onSnapshotsChanged(MARKET);
+        work();
+        assertEquals(List.of(0L, 15L), announced);
+        assertEquals(17, retainedFrom, "where the frame of txid 16 stands");
     }
 
     @Test
