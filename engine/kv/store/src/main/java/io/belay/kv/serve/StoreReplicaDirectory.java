@@ -16,7 +16,6 @@ import io.belay.kv.state.VersionedStore;
 import io.belay.support.file.DurableFiles;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Manages the directory of one replica. Its contents can be derived from the newest snapshot and the log, so a replica that is
@@ -304,13 +304,18 @@ final class StoreReplicaDirectory
     }
 
     /**
-     * Moves the directory aside instead of deleting it, because it may hold data that exists nowhere else. Only the most recent
-     * such directory is kept. The store must be closed.
+     * Moves the directory aside instead of deleting it, because it may hold data that exists nowhere else. An earlier such
+     * directory gets a number. The store must be closed.
      */
     void setAside(final String reason) throws IOException
     {
         final Path aside = directory.resolveSibling(config.shardName() + ".aside");
-        IoUtil.delete(aside.toFile(), true);
+        if (Files.exists(aside))
+        {
+            Files.move(aside, Stream.iterate(1, (number) -> number + 1).map((number) -> Path.of(aside + "." + number))
+                .filter((path) -> !Files.exists(path)).findFirst().orElseThrow());
+        }
+
         Files.move(directory, aside);
         logger.accept("the replica in " + directory + " " + reason +
             ". Rebuilding it from the newest snapshot and the log. The old " +

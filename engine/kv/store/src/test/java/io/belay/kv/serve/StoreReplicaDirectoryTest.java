@@ -98,6 +98,24 @@ class StoreReplicaDirectoryTest
     }
 
     @Test
+    void shouldKeepEveryReplicaThatWasSetAside() throws IOException
+    {
+        file.close();
+        final List<String> oldestFirst = List.of("stock.aside.1", "stock.aside.2", "stock.aside");
+        for (final String name : oldestFirst)
+        {
+            Files.writeString(Files.createDirectories(directory.resolve("stock")).resolve("content"), name);
+            folder.setAside("has diverged");
+        }
+
+        open();
+        for (final String name : oldestFirst)
+        {
+            assertEquals(name, Files.readString(directory.resolve(name).resolve("content")));
+        }
+    }
+
+    @Test
     void shouldKeepIntactReplicaAfterKillsDuringStartup() throws IOException
     {
         commitAndClose();
