@@ -67,7 +67,7 @@ final class PlainStreams
     void add(final long marketId, final SharedMarketStates.SharedState sharedState)
     {
         streams.add(new PlainStream(marketId, sharedState));
-        guard.retainAfter(marketId, 0);
+        guard.retainAllUntilUpdate();
     }
 
     void doWork(final long nowNs)
@@ -88,7 +88,7 @@ final class PlainStreams
                 guard.onNoSnapshot(stream.marketId);
             }
 
-            // No reader has seen the uncommitted frames. A node that is no replica would never learn of their commit.
+            // No reader has seen the uncommitted frames. A node that is not a replica would never learn of their commit.
             final SharedMarketStates.SharedState state = stream.sharedState;
             stream.replicaNs = !stream.isStarted || state.isOwned() || !state.isIdle() ? nowNs : stream.replicaNs;
             stream.isStarted = true;

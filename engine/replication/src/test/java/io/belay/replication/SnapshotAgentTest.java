@@ -143,6 +143,17 @@ class SnapshotAgentTest
     }
 
     @Test
+    void shouldRetainWholeJournalUntilCommitsOfPlainStreamAreKnown()
+    {
+        agent.addPlainStream(MARKET);
+        assertEquals(1, retainedFrom);
+
+        sharedStates.get(MARKET).watermarks().commitFrame(15);
+        work();
+        assertEquals(17, retainedFrom, "where the frame of txid 16 stands");
+    }
+
+    @Test
     void shouldRetainEntriesAfterOldestUploadInProgress()
     {
         begin(1, 5);

@@ -23,6 +23,7 @@ public final class SnapshotRetentionGuard
     private final Long2LongHashMap inProgress = new Long2LongHashMap(NONE);
     private final Long2LongHashMap sequences = new Long2LongHashMap(Long.MAX_VALUE);
     private long nextNs;
+    private boolean isRetainingAll;
 
     /**
      * Creates the guard.
@@ -53,13 +54,17 @@ public final class SnapshotRetentionGuard
         publishLimit();
     }
 
-    /** Retains the frames of a plain stream after a txid, from the next update on; the first call applies at once. */
+    /** Retains the frames of a plain stream after a txid, from the next update on. */
     public void retainAfter(final long marketId, final long txid)
     {
-        if (NONE == streamTxids.put(marketId, txid))
-        {
-            publishLimit();
-        }
+        streamTxids.put(marketId, txid);
+    }
+
+    /** Retains the whole journal until the next periodic update, before which the limits of plain streams are unknown. */
+    public void retainAllUntilUpdate()
+    {
+        isRetainingAll = true;
+        retainFrom.accept(1);
     }
 
     /** Records that a market has no usable snapshot left. */
@@ -99,6 +104,7 @@ public final class SnapshotRetentionGuard
         if (nowNs - nextNs >= 0)
         {
             nextNs = nowNs + INTERVAL_NS;
+            isRetainingAll = false;
             publishLimit();
         }
     }
@@ -111,6 +117,11 @@ public final class SnapshotRetentionGuard
 
     private synchronized void publishLimit()
     {
+        if (isRetainingAll)
+        {
+            return;
+        }
+
         sequences.clear();
         retainFrames(storedTxids);
         retainFrames(streamTxids);
