@@ -30,10 +30,13 @@ final class MissingSnapshotProbe implements TaskMonitor.Probe
 
     void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
-        withSnapshot.remove(marketId);
         if (null != snapshot && !PlaceholderSnapshot.isPlaceholder(snapshot.sha256()))
         {
             withSnapshot.add(marketId);
+        }
+        else
+        {
+            withSnapshot.remove(marketId);
         }
     }
 
