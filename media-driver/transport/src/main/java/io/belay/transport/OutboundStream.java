@@ -104,7 +104,7 @@ public interface OutboundStream extends AutoCloseable
 
     /**
      * Returns the source id that receivers see for this stream's messages. Over Aeron it is the session id of the stream's first
-     * publication. A receiver that joins a later publication sees the id of that one.
+     * publication. A receiver that joins a later publication sees that publication's id.
      */
     int sourceId();
 

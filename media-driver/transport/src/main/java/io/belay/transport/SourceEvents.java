@@ -99,7 +99,7 @@ final class SourceEvents
         return report(image);
     }
 
-    /** A sender with a spy goes on without a silent receiver, which may therefore lack the end of the previous publication. */
+    /** A sender with a spy continues without a silent receiver, which may then lack the end of the previous publication. */
     private void separateFromUnfinished(final KnownImage image)
     {
         for (final KnownImage other : known)

@@ -85,7 +85,7 @@ final class ColdBases
             next.txidBefore(), next.firstHlc() - 1, 0, ColdMarketWriter.originOf(epochs), Hlc.millis(next.firstHlc()));
     }
 
-    /** Returns the epochs before a segment. If the node no longer knows the last of them, that one stands for all. */
+    /** Returns the epochs before a segment. If the node no longer knows the last of them, that epoch stands for all. */
     private EpochChain chain(final SegmentHead next)
     {
         final EpochChain chain = epochs.copy().chain();

@@ -31,7 +31,7 @@ final class StreamExpiry
         this.marketId = marketId;
     }
 
-    /** The timestamps of an idle market stand still, but its clock ceilings do not. */
+    /** The timestamps of an idle market do not advance, but its clock ceilings do. */
     void onEntry(final DirectBuffer entry)
     {
         nowMs = Math.max(nowMs, Entry.CEILING_LEASE == Entry.templateId(entry, 0) ?

@@ -28,7 +28,7 @@ import org.agrona.concurrent.SystemEpochClock;
 /** Runs the node's {@link Scrubber}, and reports its findings in the log, the event log and the counters. */
 final class ScrubAgent implements Agent, ScrubListener
 {
-    /** A short interval makes the passes continuous, and is no deadline. */
+    /** A short interval makes the passes continuous, and does not make them overdue. */
     private static final long PASS_MS_MIN = TimeUnit.DAYS.toMillis(7);
 
     private final long intervalMs;

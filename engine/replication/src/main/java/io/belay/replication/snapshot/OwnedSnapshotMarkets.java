@@ -58,7 +58,7 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
         known.add(marketId);
     }
 
-    /** Refuses all uploads for a market. */
+    /** Refuses uploads for a market, unless it has damaged frames. */
     public void addPlainStream(final long marketId)
     {
         plainStreams.add(marketId);
