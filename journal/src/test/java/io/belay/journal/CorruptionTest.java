@@ -223,6 +223,9 @@ class CorruptionTest
     void shouldSkipTrailingEmptyAndZeroedFiles() throws Exception
     {
         uncleanStop();
+        Files.write(queue.resolve("20371231-235958B.cq4"), new byte[0]);
+        Files.write(queue.resolve("20371231-235959B.cq4"), new byte[1 << 20]);
+        // No cycle number has one of these names.
         Files.write(queue.resolve("29991231-235958B.cq4"), new byte[0]);
         Files.write(queue.resolve("29991231-235959B.cq4"), new byte[1 << 20]);
 

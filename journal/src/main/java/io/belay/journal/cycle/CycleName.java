@@ -79,7 +79,9 @@ public enum CycleName implements RollCycle
 
         try
         {
-            return (int)LocalDateTime.parse(name.substring(0, NAME_LENGTH), FORMATTER).toEpochSecond(ZoneOffset.UTC);
+            final long seconds = LocalDateTime.parse(name.substring(0, NAME_LENGTH), FORMATTER).toEpochSecond(ZoneOffset.UTC);
+
+            return seconds == Integer.toUnsignedLong((int)seconds) ? (int)seconds : -1;
         }
         catch (final DateTimeParseException ex)
         {
