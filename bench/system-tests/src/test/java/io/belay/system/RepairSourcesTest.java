@@ -67,7 +67,10 @@ class RepairSourcesTest
 
             cluster.start(BETA);
             corrupt(file);
-            expect(0, "repaired=1 unrepaired=0", belay("verify", alpha, "--repair", "--config", config, "-Dbelay.files.cold="));
+            final Path shared = Files.write(directory.resolve("shared.properties"), Files.readAllLines(config).stream()
+                .filter((line) -> !line.matches("belay\\.(node|dir|files\\.cold)=.*")).toList());
+            expect(3, "-Dbelay.node=NAME", belay("verify", alpha, "--repair", "--config", shared));
+            expect(0, "repaired=1 unrepaired=0", belay("verify", alpha, "--repair", "--config", shared, "-Dbelay.node=alpha"));
             cluster.start(ALPHA).awaitOwner(BTC, 2);
             assertEquals(frames, JournalContent.of(alpha).frames(BTC));
         }

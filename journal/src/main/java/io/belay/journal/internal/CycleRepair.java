@@ -151,7 +151,7 @@ final class CycleRepair implements PendingRepair, AutoCloseable
     synchronized Damage damage()
     {
         return new Damage(Damage.Kind.CYCLE, cycle.path(), marketIds, isRefused(), loss + (isRefused() ?
-            ". It cannot be repaired: " + refusal + "." :
+            ". It cannot be repaired: " + refusal + ". The node may not start with this file; see the runbook disk-corrupt.md." :
             ". The repair needs them from another replica or from the cold tier." + rejection));
     }
 

@@ -29,7 +29,7 @@ import org.agrona.DirectBuffer;
  */
 public final class RepairPlanner
 {
-    private static final String LOCAL_ENTRY = "a Superseded or HistoryBase entry, which no other replica has";
+    private static final String LOCAL_ENTRY = "a Superseded or HistoryBase entry, which is local and holds no frame";
 
     private final long firstSequence;
     private final long lastSequence;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -67,11 +68,12 @@ final class RepairOptions
         final List<AutoCloseable> resources = new ArrayList<>();
         try
         {
-            final List<EntrySource> sources = sources(resources);
+            final List<EntrySource> sources = sources(directory, resources);
             final OfflineRepair.Result result = OfflineRepair.run(journal, sources, log);
             if (result.unrepaired() > 0)
             {
-                log.accept(sources.isEmpty() ? "there is no source of entries: pass the node's --config, or --from" :
+                log.accept(sources.isEmpty() ?
+                    "there is no source of entries: pass the node's --config with -Dbelay.node=NAME, or --from" :
                     "the sources were " + sources + "; --from selects others");
             }
 
@@ -93,12 +95,12 @@ final class RepairOptions
         }
     }
 
-    private List<EntrySource> sources(final List<AutoCloseable> resources) throws CommandException
+    private List<EntrySource> sources(final Path directory, final List<AutoCloseable> resources) throws CommandException
     {
         final List<EntrySource> sources = new ArrayList<>();
         if (locations.isEmpty())
         {
-            final Settings settings = configOptions.settings();
+            final Settings settings = configOptions.settings(true, Map.of("belay.dir", directory.toString()));
             if (settings.has("belay.node"))
             {
                 final PeerEntrySource peers = new PeerEntrySource(NodeConfig.from(settings));
