@@ -50,8 +50,8 @@ public record MarketView(
         if (!acceptsAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
-                ClusterHealth.DOWN, "not accepting appends until " + other + " has caught up: start that node, or check 'belay " +
-                    "status' of " + owner);
+                ClusterHealth.DOWN, "not accepting appends until " + other + " has caught up: start that node if it is down, " +
+                    "or check 'belay status' of " + owner);
         }
 
         if (owners.size() > 1 && acceptsAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
