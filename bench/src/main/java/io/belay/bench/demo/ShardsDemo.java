@@ -86,8 +86,10 @@ final class ShardsDemo extends Demo
                 pair.get(0), cluster.process(pair.get(0)).pid(), pair.get(1), cluster.process(pair.get(1)).pid()));
         }
 
-        cluster.startStores(nodes);
+        // On a small machine, the start of four more JVMs would make the coordinators repeat their first election.
         coordinators.start();
+        coordinators.await();
+        cluster.startStores(nodes);
         screen.result("store", true, "one 'belay kv serve' for each node, which stores only that node's shards");
     }
 
@@ -118,7 +120,6 @@ final class ShardsDemo extends Demo
         screen.step("accounts", text("%d accounts with %,d each, %,d in total",
             Transfer.ACCOUNT_COUNT, Transfer.OPENING_BALANCE, Transfer.TOTAL));
         showShards(store);
-        coordinators.await();
     }
 
     /** A split is cancelled if a shard is unavailable for some seconds, as on an overloaded machine. It is then tried again. */

@@ -8,6 +8,7 @@ import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -34,7 +35,7 @@ class DemoTest
     private static final String PASSED = "(ok|\u2713) all checks passed: ";
     private static final String FAILED = "(FAILED|\u2717) ";
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     private final StringWriter out = new StringWriter();
