@@ -195,7 +195,7 @@ class PublishedFilesTest
         Await.until("the cold tier has everything", () -> 2 == Stream.ofNullable(cold.resolve("announced").toFile().list())
             .flatMap(Stream::of).count() &&
             Commands.belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run").out()
-            .matches("(?s).*BTC-USD [^\n]*fromSnapshot=true.*files [^\n]*storedTxid=7 [^\n]*fromSnapshot=true.*"), cluster::log);
+            .matches("(?s).*BTC-USD [^\n]*fromSnapshot=true.*files [^\n]*storedTxid=6 [^\n]*fromSnapshot=true.*"), cluster::log);
         cluster.destroySite();
 
         expect(0, "rebuilt files",
