@@ -222,8 +222,8 @@ public final class StandbyFeed
     void onEntriesDeleted(final long missingPosition, final long position, final long txid)
     {
         offerSummary(position, txid);
-        onCatchUpFailed("position " + missingPosition + " is no longer stored. The standby continues by itself if it " +
-            "lacks no frame, the market is a plain stream, or a snapshot covers the gap. Otherwise, store a snapshot", null);
+        onCatchUpFailed("position " + missingPosition + " is no longer stored. The standby continues automatically if " +
+            "it lacks no frame, the market is a plain stream, or a snapshot covers the gap. Otherwise, store a snapshot", null);
     }
 
     /** Fails the catch-up at unreadable entries that end at a position. The standby continues as if they had been deleted. */
