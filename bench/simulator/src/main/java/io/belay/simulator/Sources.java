@@ -5,7 +5,9 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,7 @@ final class Sources
         Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
         Path.of("engine", "files", "src", "main", "java"), Path.of("engine", "kv", "client", "src", "main", "java"),
         Path.of("engine", "kv", "store", "src", "main", "java"), Path.of("engine", "runner", "src", "main", "java"));
+    private static final Map<Path, List<Path>> FILES_BY_ROOT = new HashMap<>();
 
     private Sources()
     {
@@ -50,20 +53,31 @@ final class Sources
     /** Finds a source file by name in any package, so that moving a class does not break its planted faults. */
     static Path find(final Path root, final String name) throws IOException
     {
-        final List<Path> found = new ArrayList<>();
-        for (final Path sourceRoot : SOURCE_ROOTS)
-        {
-            try (Stream<Path> files = Files.walk(root.resolve(sourceRoot)))
-            {
-                files.filter((path) -> path.endsWith(name)).forEach(found::add);
-            }
-        }
-
+        final List<Path> found = filesOf(root).stream().filter((path) -> path.endsWith(name)).toList();
         if (1 != found.size())
         {
             throw new IllegalStateException("expected exactly one source file named " + name + ": " + found);
         }
 
         return found.get(0);
+    }
+
+    private static synchronized List<Path> filesOf(final Path root) throws IOException
+    {
+        if (!FILES_BY_ROOT.containsKey(root))
+        {
+            final List<Path> found = new ArrayList<>();
+            for (final Path sourceRoot : SOURCE_ROOTS)
+            {
+                try (Stream<Path> files = Files.walk(root.resolve(sourceRoot)))
+                {
+                    files.forEach(found::add);
+                }
+            }
+
+            FILES_BY_ROOT.put(root, found);
+        }
+
+        return FILES_BY_ROOT.get(root);
     }
 }
