@@ -205,7 +205,6 @@ public final class BelayClient implements AutoCloseable
                 () -> null != settings.streams ? null : launchDriverIfNeeded(settings), null == context.idleStrategy);
         }
 
-        final long startNs = System.nanoTime();
         final NodeSearch search = new NodeSearch(
             settings.aeronDirectoryName, settings.streams, settings.node, settings.connectTimeoutNs, settings.errorHandler);
         DriverNodes nodes = null;
@@ -215,6 +214,7 @@ public final class BelayClient implements AutoCloseable
             settings.idleStrategy = null == context.idleStrategy ? nodes.idleStrategy(settings.idleStrategy) :
                 settings.idleStrategy;
             final ResponseStreamMonitor source = new ResponseStreamMonitor();
+            final long startNs = System.nanoTime() - nodes.driverWaitNs();
             final NodeConnection connection =
                 nodes.connectToNode(search, settings.connectTimeoutNs - (System.nanoTime() - startNs), source);
 
@@ -275,7 +275,7 @@ public final class BelayClient implements AutoCloseable
     private static BelayClient connectAnywhere(
         final Context settings, final NanoClock clock, final BelayDriver driver, final boolean usesNodeIdleStrategy)
     {
-        final long startNs = clock.nanoTime();
+        final long timeoutNs;
         final ClientCore clientCore;
         final ReachableNodes nodes;
         try
@@ -284,6 +284,7 @@ public final class BelayClient implements AutoCloseable
                 new NodeSearch(settings.aeronDirectoryName, settings.streams, settings.node, settings.connectTimeoutNs,
                 settings.errorHandler));
             settings.idleStrategy = usesNodeIdleStrategy ? local.idleStrategy(settings.idleStrategy) : settings.idleStrategy;
+            timeoutNs = settings.connectTimeoutNs - local.driverWaitNs();
             nodes = new ReachableNodes(local, settings.remoteNodes);
             clientCore = new ClientCore(settings, clock, nodes);
         }
@@ -294,7 +295,7 @@ public final class BelayClient implements AutoCloseable
 
         try
         {
-            final String nodeName = clientCore.openAny(settings.connectTimeoutNs - (clock.nanoTime() - startNs)).nodeName();
+            final String nodeName = clientCore.openAny(timeoutNs).nodeName();
             if (nodes.describeRemoteNodes().isEmpty())
             {
                 throw new BelayException(BelayException.Code.NO_NODE, "remote access is enabled for this client, but node '" +
@@ -935,9 +936,9 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
-         * Sets how long {@link BelayClient#connect} and {@link BelayClient#market} may block. The first connect in a process
-         * takes about half a second of CPU time, so raise the timeout if dozens of processes start together on few CPUs. If the
-         * client launches its own media driver, the timeout starts when that driver is running.
+         * Sets how long {@link BelayClient#connect} and {@link BelayClient#market} wait for the media driver and the nodes. The
+         * time to start the Aeron client, or an embedded media driver, is not counted. The first connect in a process takes about
+         * half a second of CPU time, so raise the timeout if dozens of processes start together on few CPUs.
          *
          * @param timeoutNs the timeout in nanoseconds. The default is 5 seconds.
          * @return this context.

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,7 @@ import io.belay.transport.Await;
 import io.belay.transport.NodeCounter;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.AfterEach;
@@ -126,6 +128,26 @@ class DriverClientTest
 
         assertEquals(BelayException.Code.NO_NODE, ex.code(), ex.getMessage());
         assertEquals(launchNs + timeoutNs, nowNs.get());
+    }
+
+    /** Loading Aeron's classes takes seconds on a busy machine. The nodes have not been asked anything by then. */
+    @Test
+    void shouldNotCountTheStartOfTheAeronClientAgainstTheNodes()
+    {
+        final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(50);
+        final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
+        final AtomicLong waitedNs = new AtomicLong();
+        final NanoClock jumpsWhenAeronStarts =
+            () -> waitedNs.get() + (threadsBefore.containsAll(Thread.getAllStackTraces().keySet()) ? 0 : AWAIT_NS);
+        final BelayClient.Context context =
+            context().remote(true).connectTimeoutNs(timeoutNs).idleStrategy(new YieldingIdleStrategy());
+        context.park = waitedNs::addAndGet;
+
+        final BelayException ex = assertThrows(
+            BelayException.class, () -> BelayClient.launchAndConnect(context, jumpsWhenAeronStarts, () -> null, false));
+
+        assertEquals(BelayException.Code.NO_NODE, ex.code(), ex.getMessage());
+        assertEquals(timeoutNs, waitedNs.get());
     }
 
     @Test

@@ -30,13 +30,15 @@ public final class DriverNodes implements Nodes
 
     private final AeronStreams streams;
     private final boolean ownsStreams;
+    private final long driverWaitNs;
     /** Created on first use, because it needs a slot of the wake table only if {@link #idleStrategy} is called. */
     private Sleeper sleeper;
 
-    private DriverNodes(final AeronStreams streams, final boolean ownsStreams)
+    private DriverNodes(final AeronStreams streams, final boolean ownsStreams, final long driverWaitNs)
     {
         this.streams = streams;
         this.ownsStreams = ownsStreams;
+        this.driverWaitNs = driverWaitNs;
     }
 
     /**
@@ -48,9 +50,13 @@ public final class DriverNodes implements Nodes
      */
     public static DriverNodes connect(final NodeSearch search)
     {
-        return null == search.streams() ?
-            new DriverNodes(connect(search, System.nanoTime() + search.timeoutNs()), true) :
-            new DriverNodes(search.streams(), false);
+        return null == search.streams() ? connectToDriver(search) : new DriverNodes(search.streams(), false, 0);
+    }
+
+    /** Returns how long {@link #connect} has waited for the driver to start, in nanoseconds. */
+    public long driverWaitNs()
+    {
+        return driverWaitNs;
     }
 
     /**
@@ -255,7 +261,7 @@ public final class DriverNodes implements Nodes
         return null == name ? CommonContext.getAeronDirectoryName() : name;
     }
 
-    private static AeronStreams connect(final NodeSearch search, final long deadlineNs)
+    private static DriverNodes connectToDriver(final NodeSearch search)
     {
         final String directory = driverDirectory(search.aeronDirectoryName());
         final Aeron.Context context = AeronStreams.daemonContext(directory, "belay-client");
@@ -263,16 +269,19 @@ public final class DriverNodes implements Nodes
         {
             // Wait for the driver before connecting. Aeron's own connect timeout also serves as the driver liveness timeout.
             final DriverHeartbeatClock time = new DriverHeartbeatClock(context);
+            final long startNs = System.nanoTime();
+            long waitedNs = 0;
             while (!time.isDriverAlive())
             {
-                if (System.nanoTime() - deadlineNs > 0 || Interrupts.isPending())
+                waitedNs = System.nanoTime() - startNs;
+                if (waitedNs > search.timeoutNs() || Interrupts.isPending())
                 {
                     throw new NodeNotFoundException(Reason.NO_DRIVER, noDriverMessage(directory));
                 }
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
 
-            return AeronStreams.connect(context, time, search.errorHandler(), (cause) -> {});
+            return new DriverNodes(AeronStreams.connect(context, time, search.errorHandler(), (cause) -> {}), true, waitedNs);
         }
         catch (final AeronException ex)
         {
