@@ -11,6 +11,7 @@ import io.belay.cli.journal.diff.Divergence;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
+import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
 import io.belay.journal.tools.read.EntryFilter;
@@ -55,6 +56,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class DiffCommand extends JournalCommand
 {
+    private static final int RETRIES_MAX = 4;
+
     @Parameters(index = "1", paramLabel = "OTHER", description = "Directory of the second journal, or of its node.")
     private Path otherDirectory;
 
@@ -92,8 +95,31 @@ public final class DiffCommand extends JournalCommand
                 "position, a txid or a time");
         }
 
-        final DiffSide a = DiffSide.open("A", files, filter);
-        final DiffSide b = DiffSide.open("B", others, filter);
+        for (int retry = 0; retry < RETRIES_MAX; retry++)
+        {
+            try
+            {
+                return compare(List.of(files, others), filter, retry, output, notes);
+            }
+            catch (final EntryRetiredException ex)
+            {
+                note(notes, "retention deleted files during the comparison; starting again without the oldest files");
+                files.refresh();
+                others.refresh();
+            }
+        }
+
+        return compare(List.of(files, others), filter, RETRIES_MAX, output, notes);
+    }
+
+    /** Each retry leaves out more files, up to half of them, so that retention does not overtake it again. */
+    private int compare(
+        final List<JournalFiles> journals, final EntryFilter filter, final int retry, final Output output,
+        final PrintWriter notes) throws IOException
+    {
+        final double skippedShare = 0.5 * retry / RETRIES_MAX;
+        final DiffSide a = DiffSide.open("A", journals.get(0), filter, skippedShare);
+        final DiffSide b = DiffSide.open("B", journals.get(1), filter, skippedShare);
         read(a, b, notes);
 
         final Diff diff = new Diff(a, b, filter, onlyCommon);

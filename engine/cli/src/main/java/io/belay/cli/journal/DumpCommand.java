@@ -89,13 +89,11 @@ public final class DumpCommand extends JournalCommand
                 note(notes, omittedCount + " superseded entries were omitted; --include-superseded prints them");
             }
 
-            if (!isAtEnd)
-            {
-                return ExitCodes.OK;
-            }
+            final JournalEnd end = !isAtEnd ? null :
+                null == walk.finding() ? JournalEnd.classifyEnd(files, walk) : JournalEnd.classify(files, walk.finding());
+            final JournalEnd result = rangeOptions.hasFrom() ? end : JournalEnd.lostStartOr(files, end);
 
-            return reportJournalEnd(notes, null == walk.finding() ?
-                JournalEnd.classifyEnd(files, walk) : JournalEnd.classify(files, walk.finding()));
+            return null == result ? ExitCodes.OK : reportJournalEnd(notes, result);
         }
     }
 
@@ -121,6 +119,10 @@ public final class DumpCommand extends JournalCommand
                 {
                     return false;
                 }
+            }
+            else if (EntryWalk.Step.FILE == step)
+            {
+                walk.requireNoneSkipped();
             }
             else if (EntryWalk.Step.END == step || EntryWalk.Step.DEFECT == step)
             {

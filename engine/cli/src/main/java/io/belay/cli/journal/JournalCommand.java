@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 import io.belay.cli.journal.output.Output;
+import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.ReadPermission;
 import io.belay.journal.tools.CommandException;
@@ -64,6 +65,13 @@ abstract class JournalCommand implements Callable<Integer>
             }
 
             return ex.exitCode();
+        }
+        catch (final EntryRetiredException ex)
+        {
+            output.flush();
+            note(notes, ex.getMessage());
+
+            return ExitCodes.PRECONDITION;
         }
         catch (final ClosedByInterruptException ex)
         {

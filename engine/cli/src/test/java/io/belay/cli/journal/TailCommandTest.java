@@ -17,6 +17,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.belay.journal.JournalFiles;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.RetentionMarker;
+import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.tools.WalEntries;
 import io.belay.journal.tools.read.EntryWalk;
 import io.belay.wire.MarketId;
@@ -428,6 +431,8 @@ class TailCommandTest
                 }
 
                 final long next = walk.nextSequence();
+                new RetentionMarker(journal.journal().cycles().get(2).firstSequence(), journal.journal().journalId())
+                    .write(new JournalPaths(directory), new KernelDisk());
                 Files.delete(files.get(0));
                 Files.delete(files.get(1));
                 assertEquals(EntryWalk.Step.FILE, walk.next());

@@ -1,5 +1,7 @@
 package io.belay.journal.tools.read;
 
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
 import org.agrona.collections.LongHashSet;
 
@@ -105,6 +107,25 @@ public record EntryFilter(LongHashSet marketIds, RangeBound from, RangeBound to)
     {
         return null != from && RangeBound.Unit.POSITION == from.unit() ?
             files.sequenceNotAfter(marketIds.iterator().next(), from.low()) : firstSequence();
+    }
+
+    /** Returns where the listed file with the lower bound begins if that bound is a txid, and otherwise the highest value. */
+    public long requiredSequence(final JournalFiles files)
+    {
+        if (null != from && RangeBound.Unit.TXID == from.unit() && from.low() > 0)
+        {
+            for (final Cycle cycle : files.cycles())
+            {
+                final CycleSummary summary = cycle.summary();
+                final CycleSummary.Market market = null == summary ? null : summary.market(marketIds.iterator().next());
+                if (null == summary || (null != market && market.lastTxid() >= from.low()))
+                {
+                    return cycle.firstSequence();
+                }
+            }
+        }
+
+        return Long.MAX_VALUE;
     }
 
     private static boolean isNotBefore(final EntryView entry, final RangeBound rangeBound)

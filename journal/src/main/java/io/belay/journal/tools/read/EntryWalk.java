@@ -7,6 +7,7 @@ import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalFiles;
 
 /**
@@ -260,7 +261,7 @@ public final class EntryWalk implements AutoCloseable
         if (0 != nextSequence && first != nextSequence)
         {
             final boolean isDeletedByRetention = Long.compareUnsigned(first, nextSequence) > 0 &&
-                order.isOldest(candidate.path());
+                order.isRetiredBefore(candidate);
             if (!isDeletedByRetention)
             {
                 candidate.close();
@@ -377,6 +378,22 @@ public final class EntryWalk implements AutoCloseable
     public long entriesDeletedByRetention()
     {
         return entriesDeletedByRetention;
+    }
+
+    /** Throws if retention has deleted entries between the previous file and the one that was just opened. */
+    public void requireNoneSkipped()
+    {
+        requireFrom(nextSequence - entriesDeletedByRetention);
+    }
+
+    /** Throws if the file that was just opened begins after a sequence. */
+    void requireFrom(final long sequence)
+    {
+        if (sequence < nextSequence)
+        {
+            throw new EntryRetiredException("retention deleted sequences " + sequence + " to " + (nextSequence - 1) +
+                " before they were read, so the result is incomplete. Read a copy of the journal, or raise the retention limits");
+        }
     }
 
     public Finding finding()

@@ -28,11 +28,17 @@ public final class FileOrder
         return files.paths();
     }
 
-    boolean isOldest(final Path path) throws IOException
+    /** Returns whether retention accounts for all files before this one. A plain directory has no retention marker. */
+    boolean isRetiredBefore(final CycleFile file) throws IOException
     {
+        if (files.isJournal())
+        {
+            return null == files.lossBefore(file);
+        }
+
         final List<Path> paths = files.paths();
 
-        return !paths.isEmpty() && path.equals(paths.get(0));
+        return !paths.isEmpty() && file.path().equals(paths.get(0));
     }
 
     /** Returns whether a recovery has validated or repaired the file. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.belay.journal.CycleDefect;
+import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.CycleTail;
 import io.belay.journal.cycle.MissingEntry;
@@ -52,6 +54,18 @@ public record JournalEnd(Finding finding, long tailBytes)
         final JournalEnd journalEnd = classify(files, end(files, walk));
 
         return EntryWalk.Step.END == walk.next() ? journalEnd : NONE;
+    }
+
+    /** Returns the loss of the journal's oldest files, or the given result if there is no such loss. The result may be null. */
+    public static JournalEnd lostStartOr(final JournalFiles files, final JournalEnd result) throws IOException
+    {
+        final List<Path> paths = files.paths();
+        try (CycleFile first = paths.isEmpty() ? null : FileOrder.open(paths.get(0)))
+        {
+            final String loss = null == first || CycleDefect.NONE != first.defect() ? null : files.lossBefore(first);
+
+            return null == loss ? result : new JournalEnd(Finding.corruption(first.path(), 0, first.firstSequence(), loss), 0);
+        }
     }
 
     private static Finding end(final JournalFiles files, final EntryWalk walk) throws IOException

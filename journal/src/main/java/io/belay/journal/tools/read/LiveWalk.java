@@ -7,7 +7,7 @@ import io.belay.journal.JournalFiles;
 
 /**
  * Iterates over the entries that match a filter and take a position in their market. Superseded entries are skipped unless they
- * are requested. Not thread-safe.
+ * are requested. Throws {@link io.belay.journal.EntryRetiredException} if retention overtakes it. Not thread-safe.
  */
 public final class LiveWalk implements AutoCloseable
 {
@@ -16,6 +16,7 @@ public final class LiveWalk implements AutoCloseable
     private final SupersededEntries superseded;
     private final boolean includeSuperseded;
     private long skippedFrames;
+    private long requiredSequence = Long.MAX_VALUE;
     private boolean isAtEnd;
 
     /**
@@ -58,6 +59,12 @@ public final class LiveWalk implements AutoCloseable
         walk.startNear(sequence);
     }
 
+    /** Makes the walk fail if retention has deleted this sequence before the first file is opened. */
+    public void requireFrom(final long sequence)
+    {
+        requiredSequence = sequence;
+    }
+
     /**
      * Advances to the next matching entry.
      *
@@ -87,6 +94,12 @@ public final class LiveWalk implements AutoCloseable
 
                     skippedFrames += entry.isFrame() ? 1 : 0;
                 }
+            }
+            else if (EntryWalk.Step.FILE == step)
+            {
+                walk.requireNoneSkipped();
+                walk.requireFrom(requiredSequence);
+                requiredSequence = Long.MAX_VALUE;
             }
             else if (EntryWalk.Step.END == step || EntryWalk.Step.DEFECT == step)
             {

@@ -7,6 +7,8 @@ import java.util.function.LongConsumer;
 
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
@@ -30,12 +32,14 @@ public final class JournalCheck
     private final LongHashSet marketIds;
     private final MarketNames names;
     private final Crc32c crc = new Crc32c();
-    private final SummaryCheck summaryCheck = new SummaryCheck();
-    private final ClientsCheck clientsCheck = new ClientsCheck();
+    private final LongHashSet foundMarketIds = new LongHashSet();
     private final Long2ObjectHashMap<MarketHistoryCheck> markets = new Long2ObjectHashMap<>();
     private final JournalCheckCounts counts = new JournalCheckCounts();
     private final EntryWalk walk;
     private final Consumer<EntryView> onSuperseded;
+    private SummaryCheck summaryCheck = new SummaryCheck();
+    private ClientsCheck clientsCheck = new ClientsCheck();
+    private long skippedEntries;
     private Path first;
     private CycleSummary firstSummary;
     private long read;
@@ -108,6 +112,11 @@ public final class JournalCheck
 
     private Finding onFile() throws IOException
     {
+        if (walk.entriesDeletedByRetention() > skippedEntries)
+        {
+            forgetHistory();
+        }
+
         counts.cycles++;
         counts.firstSequence = 0 == counts.firstSequence ? walk.nextSequence() : counts.firstSequence;
         summaryCheck.onFile(walk.nextSequence());
@@ -121,6 +130,16 @@ public final class JournalCheck
         final String loss = null == journalIdMismatch ? files.lossBefore(walk.file()) : journalIdMismatch;
 
         return null == loss ? null : Finding.corruption(first, 0, walk.nextSequence(), loss);
+    }
+
+    /** Retention has overtaken the check, so the entries that follow do not continue those that were read. */
+    private void forgetHistory()
+    {
+        skippedEntries = walk.entriesDeletedByRetention();
+        summaryCheck = new SummaryCheck();
+        clientsCheck = new ClientsCheck();
+        firstSummary = null;
+        markets.clear();
     }
 
     /** Checks the first file against the identity file, since all cycle files might have come from a different journal. */
@@ -212,6 +231,7 @@ public final class JournalCheck
     private MarketHistoryCheck newMarket(final long marketId)
     {
         final MarketHistoryCheck market = new MarketHistoryCheck();
+        foundMarketIds.add(marketId);
         if (summaryCheck.isFromTheBeginning())
         {
             market.onCeilingKnown(0);
@@ -257,13 +277,15 @@ public final class JournalCheck
         }
 
         counts.summaries++;
-        String difference = summaryCheck.check(summary, walk.file(), walk.cursor());
+        final boolean mayBeTrimmed = RetentionMarker.read(new JournalPaths(files.directory())).sequence() > 1;
+        String difference = summaryCheck.check(summary, walk.file(), walk.cursor(), mayBeTrimmed);
         if (null == difference)
         {
             learnCeilings(summary);
+            counts.clients -= clientsCheck.checked();
             difference = clientsCheck.check(
                 walk.file().path(), summary, summaryCheck.markets(), summaryCheck.isFromTheBeginning());
-            counts.clients = clientsCheck.checked();
+            counts.clients += clientsCheck.checked();
         }
 
         return null == difference ? null :
@@ -338,7 +360,7 @@ public final class JournalCheck
         final LongHashSet absent = new LongHashSet();
         for (final long marketId : marketIds)
         {
-            if (!markets.containsKey(marketId) && (null == firstSummary || null == firstSummary.market(marketId)))
+            if (!foundMarketIds.contains(marketId) && (null == firstSummary || null == firstSummary.market(marketId)))
             {
                 absent.add(marketId);
             }
@@ -349,6 +371,6 @@ public final class JournalCheck
 
     public int marketCount()
     {
-        return markets.size();
+        return foundMarketIds.size();
     }
 }

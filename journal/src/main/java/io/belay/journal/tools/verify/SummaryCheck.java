@@ -71,9 +71,10 @@ final class SummaryCheck
      * @param summary the file's summary.
      * @param file    the file, which has been read to its end.
      * @param cursor  a cursor at the file's end-of-file marker.
+     * @param mayBeTrimmed whether retention has deleted files by now, so that the summary may lack their epochs.
      * @return a description of the first difference, or null if there is none.
      */
-    String check(final CycleSummary summary, final CycleFile file, final CycleCursor cursor)
+    String check(final CycleSummary summary, final CycleFile file, final CycleCursor cursor, final boolean mayBeTrimmed)
     {
         if (summary.journalId() != file.journalId() || summary.cycle() != file.cycle())
         {
@@ -101,7 +102,7 @@ final class SummaryCheck
 
         final String marketDifference = checkMarkets(summary);
 
-        return null == marketDifference && isFromTheBeginning ? checkEpochs(summary) : marketDifference;
+        return null == marketDifference && isFromTheBeginning && !mayBeTrimmed ? checkEpochs(summary) : marketDifference;
     }
 
     /**

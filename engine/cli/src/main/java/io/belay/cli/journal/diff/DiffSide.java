@@ -1,7 +1,9 @@
 package io.belay.cli.journal.diff;
 
 import java.io.IOException;
+import java.util.List;
 
+import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.read.EntryFilter;
 import io.belay.journal.tools.read.JournalEnd;
@@ -23,6 +25,7 @@ public final class DiffSide
     private final SupersededEntries superseded;
     private final Long2ObjectHashMap<MarketSpan> spans = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<BlockDigests> digests = new Long2ObjectHashMap<>();
+    private long firstSequence;
     private JournalEnd journalEnd;
     private long entries;
     private long checkedEntries;
@@ -41,12 +44,19 @@ public final class DiffSide
      * @param name   the journal's label in the output.
      * @param files  the journal's files.
      * @param filter selects the entries to compare.
+     * @param skippedShare the share of the files to leave out, oldest first; less than 1.
      * @return the opened journal.
      * @throws IOException if the journal cannot be read.
      */
-    public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter) throws IOException
+    public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter, final double skippedShare)
+        throws IOException
     {
-        return new DiffSide(name, files, filter, SupersededEntries.find(files, 1));
+        final List<Cycle> cycles = files.cycles();
+        final long first = cycles.isEmpty() ? 1 : cycles.get((int)(skippedShare * cycles.size())).firstSequence();
+        final DiffSide side = new DiffSide(name, files, filter, SupersededEntries.find(files, first));
+        side.firstSequence = first;
+
+        return side;
     }
 
     /** Receives periodic progress updates. */
@@ -117,6 +127,7 @@ public final class DiffSide
             }
         }
 
+        journalEnd = JournalEnd.lostStartOr(files, journalEnd);
         digests.values().forEach(BlockDigests::end);
     }
 
@@ -139,7 +150,9 @@ public final class DiffSide
     LiveWalk newWalk(final long sequence) throws IOException
     {
         final LiveWalk walk = new LiveWalk(files, filter, superseded);
-        walk.startNear(sequence);
+        final long from = Math.max(firstSequence, sequence);
+        walk.startNear(from);
+        walk.requireFrom(from);
 
         return walk;
     }
@@ -177,7 +190,7 @@ public final class DiffSide
      */
     public long count()
     {
-        return superseded.nextSequence() - files.firstSequence();
+        return superseded.nextSequence() - firstSequence;
     }
 
     /**

@@ -123,11 +123,13 @@ public final class Replay
             final long from = includesSuperseded ? filter.firstSequence() : filter.firstLiveSequence(files);
             resumeSequence = from;
             walk.startNear(from);
+            walk.requireFrom(filter.requiredSequence(files));
             if (run(walk))
             {
                 journalEnd = walk.classifyEnd(files);
             }
 
+            journalEnd = null == filter.from() ? JournalEnd.lostStartOr(files, journalEnd) : journalEnd;
             supersededFrames = walk.skippedFrames();
             target.flush();
         }
