@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Two network namespaces, one for each machine, connected by a veth pair.
+ * Two network namespaces, one for each machine, connected by a veth pair with Ethernet's MTU of 1500.
  * <p>
  * One direction of the link is cut by sending its packets to an unused MAC address, so they are dropped silently, as by a broken
  * switch. Packet loss and duplication use nft rules.
@@ -16,7 +16,6 @@ final class Namespaces implements AutoCloseable
 {
     private static final String ADDRESS_PREFIX = "10.213.77.";
     private static final String UNUSED_MAC_ADDRESS = "02:00:00:00:00:fe";
-    private static final int MTU = 9000;
     private static final String TABLE = "belay_crash";
 
     private final String[] names;
@@ -62,7 +61,7 @@ final class Namespaces implements AutoCloseable
         for (int i = 0; i < names.length; i++)
         {
             ip("-n", names[i], "addr", "add", address(i) + "/24", "dev", links[i]);
-            ip("-n", names[i], "link", "set", links[i], "mtu", String.valueOf(MTU), "up");
+            ip("-n", names[i], "link", "set", links[i], "up");
             ip("-n", names[i], "link", "set", "lo", "up");
             connect(i);
         }
