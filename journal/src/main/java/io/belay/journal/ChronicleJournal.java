@@ -232,9 +232,14 @@ public final class ChronicleJournal implements Journal
         }
 
         rollIfNeeded(length);
-        if (Entry.WAL_FRAME == Entry.templateId(buffer, offset))
+        final int templateId = Entry.templateId(buffer, offset);
+        if (Entry.WAL_FRAME == templateId)
         {
             retention.onFrame(fileFirstSequence);
+        }
+        else if (Entry.SUPERSEDED == templateId || Entry.HISTORY_BASE == templateId)
+        {
+            catalog.onLocalEntry(appendedSequence + 1);
         }
 
 

@@ -58,7 +58,7 @@ class CycleRepairTest
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void shouldRefuseWhenASupersededEntryOrItsMarkerIsLost(final int beforeMarker) throws IOException
+    void shouldRefuseWhenASupersededEntryOrItsMarkerIsLostBeforeItIsCopied(final int beforeMarker) throws IOException
     {
         final WalEntries market = open(new KernelDisk()).markets.get(0);
         rig.append(market.frame("abandoned"));

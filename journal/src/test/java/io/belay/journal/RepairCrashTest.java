@@ -1,7 +1,6 @@
 package io.belay.journal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,17 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 
-import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.internal.OfflineRepair;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,13 +26,12 @@ class RepairCrashTest
 {
     @TempDir
     Path directory;
-    private final Random random = new Random(69);
-    private int imageCount;
 
     @ParameterizedTest
     @EnumSource(names = {"ZEROED_SECTOR", "MISSING"})
     void shouldLeaveTheOldOrTheNewFileWithItsOwnSummary(final RepairRig.Fault fault) throws IOException
     {
+        final RepairImages cuts = new RepairImages(directory);
         final StableDisk disk = new StableDisk();
         try (RepairRig rig = new RepairRig(directory.resolve("node"), WriteMode.DIRECT, disk).fill(1))
         {
@@ -44,14 +39,14 @@ class RepairCrashTest
             fault.apply(file, 300_000);
             final byte[] damaged = contentOf(file);
             rig.pass();
-            final List<Path> images = imagesOf(disk, rig.config.directory(), rig::heal);
+            final List<Path> images = cuts.of(disk, rig.config.directory(), rig::heal);
             int completed = 0;
             for (final Path image : List.copyOf(images))
             {
                 if (Files.exists(CycleName.summary(CycleReplacement.staged(in(image, file)))) && completed++ < 2)
                 {
                     final StableDisk second = new StableDisk();
-                    images.addAll(imagesOf(second, image, new CycleReplacement(new JournalPaths(image), second)::recover));
+                    images.addAll(cuts.of(second, image, new CycleReplacement(new JournalPaths(image), second)::recover));
                 }
             }
 
@@ -80,34 +75,6 @@ class RepairCrashTest
 
         rig.assertWhole(image);
         assertArrayEquals(damaged, contentOf(image.resolve("damaged/000000001-" + file.getFileName())));
-    }
-
-    /** Returns what a kill, a power cut, and a power cut after random write-back would leave at each step. */
-    private List<Path> imagesOf(final StableDisk disk, final Path journal, final Executable action) throws IOException
-    {
-        final List<Path> images = new ArrayList<>();
-        final Runnable interrupt = () -> assertDoesNotThrow(() ->
-        {
-            final StableDisk killed = new StableDisk();
-            killed.assumeFsynced(journal);
-            killed.cut(journal, newImage(images));
-            disk.cut(journal, newImage(images));
-            disk.cut(journal, newImage(images), random, 0.3);
-        });
-        disk.assumeFsynced(journal);
-        disk.beforeFsync(interrupt);
-        assertDoesNotThrow(action);
-        disk.beforeFsync(() -> {});
-        disk.cut(journal, newImage(images));
-
-        return images;
-    }
-
-    private Path newImage(final List<Path> images)
-    {
-        images.add(directory.resolve(imageCount++ + "/journal"));
-
-        return images.get(images.size() - 1);
     }
 
     private static Path in(final Path image, final Path file)

@@ -10,11 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
@@ -29,10 +32,11 @@ import io.belay.wire.FrameBatch;
 import io.belay.wire.FrameBatchBuilder;
 import io.belay.wire.MarketNames;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A journal of three markets with several sealed files, a scrubber, and a peer that has all entries. */
+/** A journal of three markets with several sealed files, a scrubber, and a peer that has all live entries. */
 final class RepairRig implements AutoCloseable
 {
     static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
@@ -46,6 +50,7 @@ final class RepairRig implements AutoCloseable
     FileSnapshotStore snapshots;
     Scrubber scrubber;
     long nowMs = WalEntries.START_MS;
+    private final Set<Integer> absentAtPeer = new HashSet<>();
     private final Random random = new Random(1);
 
     RepairRig(final Path directory, final WriteMode mode, final Disk disk)
@@ -141,6 +146,45 @@ final class RepairRig implements AutoCloseable
         journal.appendBatch(batch);
     }
 
+    /** Supersedes a market's last entries, which must be frames, and starts the epoch of another node. */
+    void supersede(final WalEntries market, final int count)
+    {
+        append(market.supersede(count, count, market.epoch()));
+        removeFromPeer(market, 1, market.position() + 1);
+        append(market.epochStart(2));
+        journal.sync();
+    }
+
+    /** Skips frames with a HistoryBase. The peer no longer has the market's earlier entries of the current file. */
+    void installSnapshot(final WalEntries market, final int skipped)
+    {
+        final MarketHistory history = journal.markets().get(market.marketId()).copy();
+        for (int i = 0; i < skipped; i++)
+        {
+            history.onEntry(Entry.WAL_FRAME, market.frame("skipped").buffer(), 0);
+        }
+
+        final ExpandableArrayBuffer base = new ExpandableArrayBuffer();
+        final byte[] clients = history.clientsAsOf(history.lastPosition(), history.lastTxid());
+        final int length = SnapshotHead.asOf(history, market.buffer(), 0, 99, nowMs, clients)
+            .with(0, SnapshotRig.digest(new byte[0])).encodeBase(base, journal.entryLengthMax());
+        journal.append(base, 0, length);
+        entries.add(copy(base, 0, length));
+        removeFromPeer(market, cycle(journal.cycles().size() - 1).firstSequence(), 1);
+    }
+
+    private void removeFromPeer(final WalEntries market, final long fromSequence, final long fromPosition)
+    {
+        for (int i = (int)fromSequence - 1; i < entries.size(); i++)
+        {
+            final UnsafeBuffer entry = new UnsafeBuffer(entries.get(i));
+            if (Entry.marketId(entry, 0) == market.marketId() && Entry.position(entry, 0) >= fromPosition)
+            {
+                absentAtPeer.add(i);
+            }
+        }
+    }
+
     void seal()
     {
         journal.sync();
@@ -175,7 +219,8 @@ final class RepairRig implements AutoCloseable
 
     void supply(final PendingRepair repair)
     {
-        entries.forEach((entry) -> repair.offer(WalEntries.OWNER_JOURNAL_ID, new UnsafeBuffer(entry), 0, entry.length));
+        IntStream.range(0, entries.size()).filter((i) -> !absentAtPeer.contains(i)).mapToObj(entries::get)
+            .forEach((entry) -> repair.offer(WalEntries.OWNER_JOURNAL_ID, new UnsafeBuffer(entry), 0, entry.length));
     }
 
     void heal()

@@ -17,6 +17,7 @@ public final class CycleCatalog
 {
     private volatile Cycle[] cycles = new Cycle[0];
     private volatile List<Cycle> list = List.of();
+    private volatile long lastLocalSequence;
     private volatile int clientsCycle = SealedMarkets.NO_CYCLE;
     private volatile LongConsumer onUnreadable = (sequence) -> { };
 
@@ -144,6 +145,18 @@ public final class CycleCatalog
     public void reportUnreadable(final long sequence)
     {
         onUnreadable.accept(sequence);
+    }
+
+    /** Records that the writer appends a Superseded or HistoryBase entry. */
+    public void onLocalEntry(final long sequence)
+    {
+        lastLocalSequence = sequence;
+    }
+
+    /** Returns the sequence of the last Superseded or HistoryBase entry since the journal was opened, or 0. */
+    public long lastLocalSequence()
+    {
+        return lastLocalSequence;
     }
 
     public List<Cycle> all()

@@ -11,15 +11,19 @@ import java.util.Set;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.Sha256;
-import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /** One attempt to repair a cycle file. Any thread may offer entries; the other methods belong to the thread that created it. */
 final class CycleRepair implements PendingRepair, AutoCloseable
 {
+    private static final String WAY_OUT = "Put back a copy of the file, let a running node's retention delete it, or replace " +
+        "the journal from a complete replica; see the runbook disk-corrupt.md.";
+
     private final JournalStorage storage;
     private final Cycle cycle;
     private final long lastSequence;
@@ -39,7 +43,7 @@ final class CycleRepair implements PendingRepair, AutoCloseable
         this.storage = storage;
         this.cycle = cycle;
         this.lastSequence = lastSequence;
-        records = IntactRecords.of(storage, cycle, lastSequence);
+        records = IntactRecords.withCopy(storage, cycle, lastSequence);
         spool = new Spool(storage, storage.paths().directory().resolve(CycleName.of(cycle.cycle()) + ".tmp"));
     }
 
@@ -64,6 +68,7 @@ final class CycleRepair implements PendingRepair, AutoCloseable
 
     void read(final RepairPlanner planner) throws IOException
     {
+        MarketNamesFile.addTo(planner.names(), storage.paths().directory());
         records.forEachEntry((sequence, buffer, offset, length) ->
         {
             planner.onEntry(sequence, buffer, offset, length);
@@ -151,7 +156,7 @@ final class CycleRepair implements PendingRepair, AutoCloseable
     synchronized Damage damage()
     {
         return new Damage(Damage.Kind.CYCLE, cycle.path(), marketIds, isRefused(), loss + (isRefused() ?
-            ". It cannot be repaired: " + refusal + ". The node may not start with this file; see the runbook disk-corrupt.md." :
+            ". It cannot be repaired: " + refusal + ". The node may not start with this file. " + WAY_OUT :
             ". The repair needs them from another replica or from the cold tier." + rejection));
     }
 

@@ -89,6 +89,13 @@ final class FileCheck implements ScrubTarget.Check
                 TABLE_CRC_OFFSET));
     }
 
+    static FileCheck ofLocalEntries(final DeviceReader file, final Path path) throws IOException
+    {
+        file.open(path);
+
+        return new FileCheck(file, true, 1, (offset) -> new Section(file.length(), null, 0));
+    }
+
     static FileCheck ofMarker(final DeviceReader file, final Path path) throws IOException
     {
         file.open(path);

@@ -3,7 +3,9 @@ package io.belay.journal.internal;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import io.belay.journal.Cycle;
@@ -15,6 +17,7 @@ import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
@@ -33,7 +36,10 @@ final class IntactRecords implements AutoCloseable
     private final Crc32c crc = new Crc32c();
     private final FrameBatch batch = new FrameBatch();
     private final List<Run> runs = new ArrayList<>();
+    /** The records of the {@link LocalEntriesFile}, or null if they are not used. */
+    private IntactRecords copy;
     private byte[] header;
+    private long[] lastSequences = {};
     private long previousEnd;
     private long expectedSequence;
     private boolean hasBatches;
@@ -88,11 +94,39 @@ final class IntactRecords implements AutoCloseable
         }
     }
 
+    /** Searches only the file's {@link LocalEntriesFile}. */
+    static IntactRecords ofCopy(final JournalStorage storage, final Cycle cycle, final long lastSequence) throws IOException
+    {
+        final Path path = LocalEntriesFile.pathOf(storage, cycle.cycle());
+
+        return of(storage, new Cycle(path, cycle.cycle(), cycle.firstSequence(), null), lastSequence);
+    }
+
+    /** Like {@link #of}, but the header and the forEach methods take what the file has lost from its {@link LocalEntriesFile}. */
+    static IntactRecords withCopy(final JournalStorage storage, final Cycle cycle, final long lastSequence) throws IOException
+    {
+        final IntactRecords records = of(storage, cycle, lastSequence);
+        try
+        {
+            records.copy = ofCopy(storage, cycle, lastSequence);
+            records.header = null == records.header ? records.copy.header : records.header;
+            records.hasBatches |= records.copy.hasBatches;
+
+            return records;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            records.close();
+            throw ex;
+        }
+    }
+
     private void search(final long journalId, final Cycle cycle, final long lastSequence) throws IOException
     {
         Run run = null;
         long offset = 0;
-        while (offset + MESSAGE_OFFSET <= file.length())
+        while (offset + MESSAGE_OFFSET <= file.length() &&
+            (null == run || run.firstSequence > cycle.firstSequence() || run.nextSequence <= lastSequence))
         {
             final int length = declaredLength(offset);
             final int count = 0 == length ? 0 : verify(offset, length);
@@ -130,6 +164,7 @@ final class IntactRecords implements AutoCloseable
         }
 
         add(run);
+        lastSequences = runs.stream().mapToLong((kept) -> kept.nextSequence - 1).toArray();
         syncedSequence = runs.stream().mapToLong((kept) -> kept.syncedSequence).max().orElse(0);
     }
 
@@ -222,14 +257,49 @@ final class IntactRecords implements AutoCloseable
     /** Reads and verifies the records again, and throws if the damage has spread since the search. */
     void forEachRecord(final RecordHandler handler) throws IOException
     {
+        long next = 0;
         for (final Run run : runs)
         {
-            long offset = run.offset;
-            while (offset < run.endOffset)
-            {
-                offset += read(offset, handler);
-            }
+            forEachCopy(next, run.firstSequence, handler);
+            read(run, handler);
+            next = run.nextSequence;
         }
+
+        forEachCopy(next, Long.MAX_VALUE, handler);
+    }
+
+    private void forEachCopy(final long from, final long end, final RecordHandler handler) throws IOException
+    {
+        if (null == copy || from == end)
+        {
+            return;
+        }
+
+        for (int i = copy.firstRunAfter(from); i < copy.runs.size() && copy.runs.get(i).firstSequence < end; i++)
+        {
+            copy.read(copy.runs.get(i), (buffer, index, count) ->
+            {
+                if (Envelope.sequence(buffer, index) >= from && Envelope.sequence(buffer, index) + count <= end)
+                {
+                    handler.onRecord(buffer, index, count);
+                }
+            });
+        }
+    }
+
+    boolean isCopied(final long sequence)
+    {
+        final int index = copy.firstRunAfter(sequence);
+
+        return index < copy.runs.size() && copy.runs.get(index).firstSequence <= sequence;
+    }
+
+    /** Returns the index of the first run that has this sequence or a later one. */
+    private int firstRunAfter(final long sequence)
+    {
+        final int index = Arrays.binarySearch(lastSequences, sequence);
+
+        return index < 0 ? -index - 1 : index;
     }
 
     /** Like {@link #forEachRecord}, but expands batches. Ignores the handler's result. */
@@ -254,6 +324,15 @@ final class IntactRecords implements AutoCloseable
         return true;
     }
 
+    private void read(final Run run, final RecordHandler handler) throws IOException
+    {
+        long offset = run.offset;
+        while (offset < run.endOffset)
+        {
+            offset += read(offset, handler);
+        }
+    }
+
     /** Passes the record at an offset to a handler, and returns its length. */
     private int read(final long offset, final RecordHandler handler) throws IOException
     {
@@ -274,7 +353,7 @@ final class IntactRecords implements AutoCloseable
         return (buffer, index, count) ->
         {
             final long sequence = Envelope.sequence(buffer, index);
-            if (FrameBatch.TEMPLATE_ID == templateId())
+            if (FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, index + Envelope.LENGTH))
             {
                 handler.onBatch(sequence, batch.wrap(buffer, index + Envelope.LENGTH), count);
             }
@@ -333,6 +412,6 @@ final class IntactRecords implements AutoCloseable
     @Override
     public void close()
     {
-        file.close();
+        CloseHelper.closeAll(copy, file);
     }
 }

@@ -26,12 +26,14 @@ final class JournalTargets
     private final DamageList damage;
     private final CycleRepairs repairs;
     private final UnsealedTargets unsealed;
+    private final LocalEntriesCopier copier;
     private Cycle damagedClients;
 
     JournalTargets(
         final OpenJournal journal, final JournalStorage storage, final DamageList damage, final CycleRepairs repairs,
-        final UnsealedTargets unsealed)
+        final UnsealedTargets unsealed, final LocalEntriesCopier copier)
     {
+        this.copier = copier;
         this.unsealed = unsealed;
         this.journal = journal;
         this.storage = storage;
@@ -42,8 +44,8 @@ final class JournalTargets
 
     List<ScrubTarget> of(final Cycle cycle)
     {
-        return null == cycle.summary() ? List.of(unsealed.of(cycle)) :
-            List.of(new EntriesTarget(cycle), new SummaryTarget(cycle), new ClientsTarget(cycle));
+        return null == cycle.summary() ? List.of(unsealed.of(cycle), copier.targetOf(cycle)) :
+            List.of(new EntriesTarget(cycle), new SummaryTarget(cycle), new ClientsTarget(cycle), copier.targetOf(cycle));
     }
 
     List<ScrubTarget> markers()

@@ -17,7 +17,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
+import io.belay.wire.MarketNames;
 import org.agrona.DirectBuffer;
 
 /**
@@ -29,7 +29,8 @@ import org.agrona.DirectBuffer;
  */
 public final class RepairPlanner
 {
-    private static final String LOCAL_ENTRY = "a Superseded or HistoryBase entry, which is local and holds no frame";
+    private static final String LOCAL_ENTRY =
+        "a Superseded or HistoryBase entry, or an entry that it replaced, of which no copy exists";
 
     private final long firstSequence;
     private final long lastSequence;
@@ -37,6 +38,7 @@ public final class RepairPlanner
     private final Markets after;
     private final Map<Long, MarketState> markets = new TreeMap<>();
     private final List<Gap> gaps = new ArrayList<>();
+    private final MarketNames names = new MarketNames();
     private CycleSummary summary;
     private long nextSequence;
     private String refusal;
@@ -112,9 +114,9 @@ public final class RepairPlanner
         {
             advance(market, Boundary.before(buffer, offset), sequence);
         }
-        else if (Entry.SUPERSEDED == templateId && market.lost.stream().anyMatch((lost) -> lost.end().position() >= position))
+        else if (Entry.SUPERSEDED == templateId)
         {
-            refusal = "the lost entries of " + name(market) + " were superseded, so other replicas have different ones";
+            onSuperseded(market, position);
         }
 
         if (null == after && Entry.EPOCH_ESTABLISHED == templateId && 2 == position)
@@ -125,6 +127,21 @@ public final class RepairPlanner
         market.last = Boundary.after(buffer, offset);
         market.lastSequence = sequence;
         market.entries++;
+    }
+
+    private void onSuperseded(final MarketState market, final long position)
+    {
+        final LostEntries.Extent first = market.lost.isEmpty() ? null : market.lost.get(0);
+        if (null == before && null != first && first.afterSequence() < firstSequence && first.end().position() >= position)
+        {
+            // The summary's lowest position may follow this entry. If entries before it are lost, the summary's count shows that.
+            market.entries -= market.lost.remove(0).count();
+        }
+
+        if (market.lost.stream().anyMatch((lost) -> lost.end().position() >= position))
+        {
+            refusal = "the lost entries of " + name(market) + " were superseded, so other replicas have different ones";
+        }
     }
 
     /** Takes the next entry of the following files, which shows where its market ended if the state after the file is unknown. */
@@ -310,8 +327,14 @@ public final class RepairPlanner
             gaps.get(0).first + " to " + gaps.get(gaps.size() - 1).last + ")";
     }
 
-    private static String name(final MarketState market)
+    /** Returns the names for messages, to which the caller may add. */
+    MarketNames names()
     {
-        return "market " + MarketId.toHex(market.marketId);
+        return names;
+    }
+
+    private String name(final MarketState market)
+    {
+        return "market " + names.show(market.marketId);
     }
 }

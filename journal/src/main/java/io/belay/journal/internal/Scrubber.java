@@ -40,6 +40,7 @@ public final class Scrubber implements Agent
     private final CycleCatalog catalog;
     private final DamageList damage;
     private final CycleRepairs repairs;
+    private final LocalEntriesCopier copier;
     private final JournalTargets journalTargets;
     private final SnapshotTargets snapshotTargets;
     private final ColdRequester coldTier;
@@ -69,8 +70,9 @@ public final class Scrubber implements Agent
             open.config().reserveBytes() + open.config().cycleBytes());
         damage = new DamageList(listener);
         repairs = new CycleRepairs(open, storage, damage);
+        copier = new LocalEntriesCopier(catalog, journal::durableSequence, storage, damage, clock);
         journalTargets = new JournalTargets(
-            open, storage, damage, repairs, new UnsealedTargets(open, journal::durableSequence, damage));
+            open, storage, damage, repairs, new UnsealedTargets(open, journal::durableSequence, damage), copier);
         snapshotTargets = new SnapshotTargets(snapshots, damage);
         coldTier = new ColdRequester(nodeDirectory, snapshots, open.disk());
         cursor = new ScrubCursor(storage);
@@ -85,6 +87,7 @@ public final class Scrubber implements Agent
     public int doWork()
     {
         final long nowMs = clock.time();
+        copier.doWork(nowMs);
         checkSuspects(nowMs);
         if (Math.abs(nowMs - refreshedMs) >= refreshMs)
         {
@@ -239,8 +242,9 @@ public final class Scrubber implements Agent
     public String problem()
     {
         final String failure = verifier.problem();
+        final String uncopied = copier.problem();
 
-        return null == failure ? problem : failure;
+        return null != failure ? failure : null != uncopied ? uncopied : problem;
     }
 
     @Override
