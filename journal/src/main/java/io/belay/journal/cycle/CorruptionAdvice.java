@@ -13,6 +13,10 @@ public final class CorruptionAdvice
         "tier. For a stopped node, `belay verify` shows the damage, and `belay verify --repair` repairs it. If that fails, " +
         "follow the runbook \"Disk corrupt\". A market with w=1 has no second replica: only a backup can replace its entries.";
 
+    /** The remedy for damage that remains after a repair. */
+    public static final String AFTER_REPAIR = KEEP + " The runbook \"Disk corrupt\" says how to replace the journal from a " +
+        "complete replica, or to restore it from a backup.";
+
     /** The remedy when a reader outside the node finds unreadable data, which may or may not be data loss. */
     public static final String RUN_VERIFY =
         "If the node crashed, this may be an incomplete write after its last fsync, which was " +

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -69,8 +70,11 @@ final class RepairOptions
         try
         {
             final List<EntrySource> sources = sources(directory, resources);
-            final OfflineRepair.Result result = OfflineRepair.run(journal, sources, log);
-            if (result.unrepaired() > 0)
+            final AtomicBoolean lacksEntries = new AtomicBoolean();
+            final List<EntrySource> tried = new ArrayList<>(sources);
+            tried.add((repair) -> lacksEntries.set(true)); // A source is asked only for what the earlier ones did not supply.
+            final OfflineRepair.Result result = OfflineRepair.run(journal, tried, log);
+            if (lacksEntries.get())
             {
                 log.accept(sources.isEmpty() ?
                     "there is no source of entries: pass the node's --config with -Dbelay.node=NAME, or --from" :

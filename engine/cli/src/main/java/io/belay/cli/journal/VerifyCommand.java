@@ -114,7 +114,8 @@ public final class VerifyCommand extends JournalCommand
             });
         final Progress progress = new Progress(
             Progress.isTerminal() ? notes : null, SystemNanoClock.INSTANCE, totalBytes(files), "entries");
-        final Finding finding = check.run(bytes -> progress.update(bytes, check.counts().entries));
+        final Finding found = check.run(bytes -> progress.update(bytes, check.counts().entries));
+        final Finding finding = null == found || null == repairResult ? found : found.afterRepair();
         progress.end();
 
         final long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);

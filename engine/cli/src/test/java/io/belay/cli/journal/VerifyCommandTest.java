@@ -1,6 +1,7 @@
 package io.belay.cli.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.MarketNamesFile;
 import io.belay.journal.tools.NextSchema;
 import io.belay.journal.tools.WalEntries;
 import io.belay.journal.tools.read.EntryWalk;
@@ -88,6 +90,25 @@ class VerifyCommandTest
         final CommandRun run = CommandRun.verify(directory);
         assertEquals(3, run.exitCode());
         assertTrue(run.err().contains(", sequence 2: an entry whose own CRC32C does not match"), run.err());
+    }
+
+    @Test
+    void shouldRecommendNeitherARepairNorOtherSourcesWhenTheRepairIsRefused() throws Exception
+    {
+        MarketNamesFile.save(temp, List.of("BTC-USD"));
+        try (TestJournal journal = new TestJournal(directory))
+        {
+            journal.append(btc.frame("a"));
+            journal.append(btc.supersede(1, 1, btc.epoch()));
+            journal.fillFile(btc, 30_000);
+            journal.doHousekeeping();
+        }
+
+        Files.delete(files().get(0));
+        final CommandRun run = CommandRun.verify(directory, "--repair", "--from", directory, "--format", "json");
+        assertEquals(3, run.exitCode());
+        assertTrue(run.err().contains("market BTC-USD has lost") && run.err().contains("replace the journal"), run.err());
+        assertFalse(run.toString().contains("--repair") || run.err().contains("--from"), run::toString);
     }
 
     @Test

@@ -51,6 +51,12 @@ public record Finding(Kind kind, Path file, long offset, long sequence, String w
         return corruption(file, offset, sequence, what + "; " + proof);
     }
 
+    /** Returns this finding with the advice for a journal whose repair has been tried. */
+    public Finding afterRepair()
+    {
+        return Kind.NEWER_FORMAT == kind ? this : new Finding(kind, file, offset, sequence, what, CorruptionAdvice.AFTER_REPAIR);
+    }
+
     public void print(final Line line)
     {
         line.text("file", file.toString());
