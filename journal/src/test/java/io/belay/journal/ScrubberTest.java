@@ -85,6 +85,40 @@ class ScrubberTest
     }
 
     @Test
+    void shouldReadSlowlyDuringAppendsUnlessThePassIsLate()
+    {
+        assertTrue(chunksDuringAppends() <= 1);
+        rig.nowMs += RepairRig.WEEK_MS - 2_000;
+        assertTrue(chunksDuringAppends() >= 3);
+    }
+
+    private long chunksDuringAppends()
+    {
+        final long before = rig.scrubber.scrubbedBytes();
+        rig.append(rig.markets.get(0).frame("live"));
+        rig.journal.sync();
+        IntStream.range(0, 20).forEach((i) -> rig.step());
+
+        return (rig.scrubber.scrubbedBytes() - before) >> 16;
+    }
+
+    @Test
+    void shouldVerifyOnlySuspectFilesWhilePaused() throws IOException
+    {
+        final Path pause = Files.createFile(rig.config.directory().resolve("scrub-paused"));
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(0).path(), 0);
+        RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(2).path(), 0);
+        rig.scrubber.checkNow(1);
+        rig.run();
+        assertEquals(1, rig.scrubber.repairedCount());
+        assertTrue(rig.scrubber.passStartMs() > rig.scrubber.lastPassMs(), "the pass can become overdue");
+
+        Files.delete(pause);
+        rig.run();
+        assertEquals(2, rig.scrubber.repairedCount());
+    }
+
+    @Test
     void shouldResumeAfterARestartAndStillKnowTheDamage() throws IOException
     {
         RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(2).path(), 300_000);
@@ -127,24 +161,31 @@ class ScrubberTest
     void shouldRewriteSideFilesAfterRandomDamage() throws IOException
     {
         final Random random = new Random(69);
+        final int rounds = Boolean.getBoolean("belay.test.soak") ? 20 : 2;
+        rig.run();
         final Path cycle = rig.cycle(2).path();
         final Path identity = rig.config.directory().resolve("identity");
         for (final Path file : List.of(CycleName.summary(cycle), CycleName.clients(cycle), identity))
         {
             final long length = Files.size(file);
-            for (int round = 0; round < 5; round++)
+            for (int round = 0; round < rounds; round++)
             {
                 for (final RepairRig.Fault fault : RepairRig.Fault.values())
                 {
                     fault.apply(file, random.nextLong(0 == round ? length : Math.min(length, 80)));
-                    rig.scrubber.checkNow(rig.cycle(2).firstSequence());
-                    rig.pass();
+                    if (!file.equals(identity))
+                    {
+                        rig.scrubber.checkNow(rig.cycle(2).firstSequence());
+                    }
+
+                    rig.nowMs += 10_000;
+                    rig.step();
                     assertEquals(length, Files.size(file));
                 }
             }
         }
 
-        assertEquals(60, rig.scrubber.repairedCount());
+        assertEquals(12L * rounds, rig.scrubber.repairedCount());
         rig.assertWhole();
     }
 
@@ -260,15 +301,15 @@ class ScrubberTest
     void shouldStillFindDamageWhenTheWriterIsFaster() throws IOException
     {
         rig.restart(rig.config.withRetention(4 << 20, 0));
-        for (int file = 0; file < 30; file++)
+        for (int file = 0; file < 18; file++)
         {
             rig.fill(1);
-            if (file >= 20)
+            if (file >= 10)
             {
                 RepairRig.Fault.FLIPPED_BIT.apply(rig.cycle(rig.journal.cycles().size() - 2).path(), 300_000);
             }
 
-            IntStream.range(0, 4).forEach((i) -> rig.step());
+            IntStream.range(0, 40).forEach((i) -> rig.step());
         }
 
         assertFalse(rig.found.isEmpty());

@@ -16,9 +16,9 @@ import io.belay.journal.cycle.CycleCatalog;
 /** Chooses the files to verify next. New cycle files, new snapshots and the periodic pass take turns, so that none starves. */
 final class ScrubSchedule
 {
+    static final int TURNS = 3;
     /** The number of cycles, and of snapshots, whose presence is checked at a time. */
     private static final int SAMPLE_COUNT = 64;
-    private static final int TURNS = 3;
 
     private final CycleCatalog catalog;
     private final JournalTargets journal;
@@ -73,6 +73,20 @@ final class ScrubSchedule
         dueSnapshots.clear();
         listed.stream().filter((each) -> !cursor.knownSnapshots.contains(ScrubCursor.idOf(each))).forEach(newSnapshots::add);
         listed.stream().filter((each) -> cursor.dueSnapshots.contains(ScrubCursor.idOf(each))).forEach(dueSnapshots::add);
+    }
+
+    /** Returns the size of the sealed files and snapshots that the current pass has yet to verify. */
+    long remainingBytes()
+    {
+        return dueSnapshots.stream().mapToLong(StoredSnapshot::totalLength).sum() + catalog.all().stream()
+            .filter((cycle) -> null != cycle.summary() && cycle.firstSequence() <= cursor.passSequence)
+            .mapToLong((cycle) -> cycle.summary().bytesLength()).sum();
+    }
+
+    /** Returns the time until the next pass is due, which is negative if the current one is late. */
+    long remainingMs(final long nowMs)
+    {
+        return intervalMs - Math.abs(nowMs - cursor.passStartMs);
     }
 
     /** Returns the next task, or null if none is due. */

@@ -1,5 +1,6 @@
 package io.belay.journal.internal;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.belay.journal.ChronicleJournal;
@@ -29,7 +31,9 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class Scrubber implements Agent
 {
-    /** The pause after each read of 64 KiB, which limits scrubbing to about 6 MB/s. */
+    /** While the journal's directory has a file of this name, only suspect files are verified. */
+    public static final String PAUSE_FILE = "scrub-paused";
+    /** The shortest pause after a read of 64 KiB, which limits scrubbing to about 6 MB/s. */
     public static final long IDLE_MS = 10;
     private static final long REFRESH_MS_MIN = 100;
     private static final long REFRESH_MS_MAX = 1_000;
@@ -46,6 +50,9 @@ public final class Scrubber implements Agent
     private final ColdRequester coldTier;
     private final ScrubCursor cursor;
     private final ScrubSchedule schedule;
+    private final ScrubThrottle throttle;
+    private final LongSupplier durableSequence;
+    private final File pauseFile;
     private final TargetVerifier verifier;
     private final Set<Integer> suspectCycles = ConcurrentHashMap.newKeySet();
     private final Set<StoredSnapshot> suspectSnapshots = ConcurrentHashMap.newKeySet();
@@ -77,6 +84,9 @@ public final class Scrubber implements Agent
         coldTier = new ColdRequester(nodeDirectory, snapshots, open.disk());
         cursor = new ScrubCursor(storage);
         schedule = new ScrubSchedule(catalog, journalTargets, snapshotTargets, cursor, intervalMs);
+        durableSequence = journal::durableSequence;
+        throttle = new ScrubThrottle(journal.durableSequence());
+        pauseFile = open.config().directory().resolve(PAUSE_FILE).toFile();
         verifier = new TargetVerifier(storage, damage);
         cursor.suspectCycles.forEach((cycle) -> suspectCycles.add(cycle.intValue()));
         catalog.onUnreadable(this::checkNow);
@@ -97,7 +107,8 @@ public final class Scrubber implements Agent
 
         repairs.doWork(nowMs);
         task = null == task ? schedule.next(nowMs) : task;
-        if (null != task && !verifier.step(task.targets(), nowMs))
+        final boolean mayRead = throttle.tryRead(durableSequence.getAsLong(), nowMs);
+        if (null != task && mayRead && !pauseFile.exists() && !verifier.step(task.targets(), nowMs))
         {
             task.onDone().run();
             task = null;
@@ -142,6 +153,7 @@ public final class Scrubber implements Agent
     private void refresh(final long nowMs)
     {
         schedule.refresh(nowMs);
+        throttle.onPassProgress(schedule.remainingBytes(), schedule.remainingMs(nowMs));
         backlogBytes = catalog.all().stream().filter((cycle) -> cycle.firstSequence() > cursor.newestSequence)
             .map(Cycle::summary).filter(Objects::nonNull).mapToLong(CycleSummary::bytesLength).sum();
         schedule.sample().forEach((target) -> verifier.checkLength(target, nowMs));

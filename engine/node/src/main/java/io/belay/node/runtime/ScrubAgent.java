@@ -142,7 +142,8 @@ final class ScrubAgent implements Agent, ScrubListener
     static String overdue(final long passStartMs, final long lastPassMs, final long intervalMs, final long nowMs)
     {
         return passStartMs <= lastPassMs || nowMs - passStartMs <= Math.max(intervalMs, PASS_MS_MIN) ? null :
-            "the pass that started at " + Instant.ofEpochMilli(passStartMs) + " is overdue. Check the speed of the disk, " +
+            "the pass that started at " + Instant.ofEpochMilli(passStartMs) + " is overdue. Remove the journal's file " +
+            Scrubber.PAUSE_FILE + " if there is one, check the speed of the disk, " +
             "reduce retention, or raise belay.journal.scrub.interval";
     }
 
