@@ -32,7 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>
  * The first snapshot is taken when retention has deleted the journal's first file: from then on a new node or cold tier cannot
  * get the market without one. Retention keeps all frames after a snapshot, so it is renewed when there are new announcements.
- * Without new announcements it is renewed, after an empty frame, when it prevents the deletion of the journal's oldest file.
+ * Without new announcements it is renewed, after an empty frame, when its frame is in the journal's oldest file. A standby of
+ * version 0.3.0 retains that file, as does a node with a reader of that version, and this process can see neither.
  * Renewals are rare, because the cold tier prunes its history by snapshots.
  */
 public final class AnnouncementSnapshots implements AutoCloseable
@@ -215,8 +216,8 @@ public final class AnnouncementSnapshots implements AutoCloseable
     }
 
     /**
-     * Appends an empty frame for the next attempt to use. A snapshot must refer to a frame that the node still has, and retention
-     * keeps the journal from that frame onward.
+     * Appends an empty frame for the next attempt to use. A snapshot must refer to a frame that the node still has, or to the
+     * last one. Only a snapshot of a later txid is replicated.
      */
     private void appendEmptyFrame(final BelayClient client) throws IOException
     {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Remembers the markets whose readers have disappeared, and may return. An anonymous reader leaves no status file, and none
- * survives a restart of the media driver. Not thread-safe.
+ * survives a restart of the media driver. Each new snapshot of such a market retains its control entries for an hour. After
+ * that, only the last one does; see {@link ReaderSnapshots}. Not thread-safe.
  */
 final class AbsentReaders
 {
@@ -26,31 +27,65 @@ final class AbsentReaders
 
     private final Path file;
     private final Map<Long, Long> seenNs = new HashMap<>();
+    private final ReaderSnapshots snapshots;
+    private boolean isLoaded;
     private Set<Long> saved;
 
     AbsentReaders(final Path nodeDirectory)
     {
         file = nodeDirectory.resolve(FILE);
+        snapshots = new ReaderSnapshots(nodeDirectory);
     }
 
-    /** Returns the ids of the markets that are waiting for a reader other than the present ones. */
-    Set<Long> update(final List<ObservedReader> present, final long nowNs) throws IOException
+    /** Without the file, as after an upgrade, the readers are unknown, so that any existing snapshot may have one. */
+    void onStart(final Map<Long, Long> snapshotTxids)
     {
-        if (null == saved)
+        if (Files.notExists(file))
         {
-            saved = Files.notExists(file) ? Set.of() : Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+            snapshotTxids.forEach(snapshots::add);
+            save(Set.of());
+        }
+    }
+
+    /**
+     * Returns the ids of the markets that are waiting for a reader other than the present ones.
+     *
+     * @param snapshotTxids the txid of each market's newest snapshot.
+     */
+    Set<Long> update(final List<ObservedReader> present, final Map<Long, Long> snapshotTxids, final long nowNs) throws IOException
+    {
+        if (!isLoaded && !Files.notExists(file))
+        {
+            snapshots.load();
+            saved = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                 .filter((line) -> line.matches("[0-9a-f]{1,16}")).map((line) -> Long.parseUnsignedLong(line, 16))
                 .collect(Collectors.toSet());
             saved.forEach((marketId) -> seenNs.put(marketId, nowNs));
         }
 
+        isLoaded = true;
+        if (snapshots.clearIfDeleted())
+        {
+            seenNs.clear();
+        }
+
         final Set<Long> read = marketsOf(present.stream());
-        seenNs.entrySet().removeIf((seen) -> read.contains(seen.getKey()) || nowNs - seen.getValue() >= RETURN_NS);
+        seenNs.keySet().removeAll(read);
+        final List<Long> late = seenNs.keySet().stream().filter((id) -> nowNs - seenNs.get(id) >= RETURN_NS).toList();
+        late.stream().filter(snapshotTxids::containsKey).forEach((id) -> snapshots.add(id, snapshotTxids.get(id)));
+        late.forEach(seenNs::remove);
+        final Set<Long> retained = snapshots.update(snapshotTxids);
         final Set<Long> awaited = Set.copyOf(seenNs.keySet());
         marketsOf(present.stream().filter((reader) -> reader.name().isEmpty())).forEach((id) -> seenNs.put(id, nowNs));
         save(Stream.concat(read.stream(), awaited.stream()).collect(Collectors.toSet()));
 
-        return awaited;
+        return Stream.concat(awaited.stream(), retained.stream()).collect(Collectors.toSet());
+    }
+
+    /** Returns whether a market is still within the hour that follows the disappearance of a reader. */
+    boolean isRecent(final long marketId)
+    {
+        return seenNs.containsKey(marketId);
     }
 
     private static Set<Long> marketsOf(final Stream<ObservedReader> readers)
@@ -62,6 +97,7 @@ final class AbsentReaders
     {
         try
         {
+            snapshots.save(); // First, because the other file shows that the existing snapshots have been recorded.
             if (!marketIds.equals(saved))
             {
                 final String text = marketIds.stream().map((id) -> Long.toHexString(id) + "\n").collect(Collectors.joining());

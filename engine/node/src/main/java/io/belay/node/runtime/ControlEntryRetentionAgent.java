@@ -7,6 +7,7 @@ import io.belay.journal.EntryHolder;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.StoredSnapshot;
 import io.belay.node.NodeConfig;
+import io.belay.replication.MarketDefinition;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,8 @@ final class ControlEntryRetentionAgent implements Agent
     private final int nodeId;
     private final String coldReader;
     private final Map<Long, Long> snapshotPositions = new HashMap<>();
+    private final Map<Long, Long> snapshotTxids = new HashMap<>();
+    private final NodeConfig config;
     private volatile List<RetentionProbe.Hold> holds = List.of();
     private long startNs;
     private long checkedNs;
@@ -41,10 +45,15 @@ final class ControlEntryRetentionAgent implements Agent
         this.driverDirectory = driverDirectory;
         this.journal = journal;
         this.clock = clock;
+        this.config = config;
         nodeId = config.self().id();
         coldReader = FilesConfig.readerName(config.self().name());
         absentReaders = new AbsentReaders(config.directory());
         holder = journal.newHolder("control entries");
+        if (0 == config.retentionBytes() && 0 == config.retentionAgeMs())
+        {
+            absentReaders.onStart(Map.of()); // The agent does not run. Setting a limit later is not an upgrade.
+        }
     }
 
     /** Records a market's newest snapshot, or null. Its entries are retained until the readers have been checked. */
@@ -53,10 +62,12 @@ final class ControlEntryRetentionAgent implements Agent
         if (null == snapshot || PlaceholderSnapshot.isPlaceholder(snapshot.sha256()))
         {
             snapshotPositions.remove(marketId);
+            snapshotTxids.remove(marketId);
         }
         else
         {
             snapshotPositions.put(marketId, snapshot.position());
+            snapshotTxids.put(marketId, snapshot.txid());
             holder.holdFrom(Math.min(holder.fromSequence(), neededFrom(marketId, 0)));
         }
     }
@@ -72,6 +83,7 @@ final class ControlEntryRetentionAgent implements Agent
     {
         startNs = clock.nanoTime();
         checkedNs = startNs;
+        absentReaders.onStart(snapshotTxids);
     }
 
     @Override
@@ -95,11 +107,9 @@ final class ControlEntryRetentionAgent implements Agent
             final List<ObservedReader> readers = ObservedReader.needingControlEntries(driverDirectory).stream()
                 .filter((reader) -> nodeId == reader.nodeId() && !coldReader.equals(reader.name()))
                 .filter((reader) -> reader.isAlive() || !reader.name().isEmpty()).toList();
-            final RetentionProbe.Hold absent = new RetentionProbe.Hold("a reader that has disconnected",
-                absentReaders.update(readers, checkedNs).stream().mapToLong((id) -> neededFrom(id, 0)).min()
-                    .orElse(Long.MAX_VALUE),
-                "it needs the control entries after a snapshot, and has an hour to return");
-            holds = Stream.concat(readers.stream().map(this::holdOf), Stream.of(absent)).toList();
+            final Set<Long> awaited = absentReaders.update(readers, snapshotTxids, checkedNs);
+            holds = Stream.concat(readers.stream().map(this::holdOf),
+                config.markets().stream().filter((market) -> awaited.contains(market.marketId())).map(this::absentHold)).toList();
             holder.holdFrom(holds.stream().mapToLong(RetentionProbe.Hold::sequence).min().orElse(Long.MAX_VALUE));
         }
         catch (final IOException ignore)
@@ -115,6 +125,14 @@ final class ControlEntryRetentionAgent implements Agent
             reader.markets().stream().mapToLong((market) -> neededFrom(market.id(), market.position())).min()
                 .orElse(Long.MAX_VALUE),
             "it is a drop copy, or of version 0.3.0 or earlier, and needs the control entries after a snapshot");
+    }
+
+    private RetentionProbe.Hold absentHold(final MarketDefinition market)
+    {
+        return new RetentionProbe.Hold("the snapshot of market " + market.name(), neededFrom(market.marketId(), 0),
+            absentReaders.isRecent(market.marketId()) ? "a reader that needs the control entries after it has disconnected" :
+            "a drop copy, or a reader of version 0.3.0 or earlier, may start from it. Store a snapshot of a later txid or, if " +
+            "there is no such reader, delete " + config.directory().resolve(ReaderSnapshots.FILE));
     }
 
     private long neededFrom(final long marketId, final long readPosition)
