@@ -15,12 +15,15 @@ import io.belay.support.thread.Interrupts;
 /** Runs fallocate(1), once per cycle file. Java 17 has no such call, and a native binding needs an executable directory. */
 final class Fallocate
 {
+    /** A roll may be waiting for the file, so a call that has timed out is not repeated for this many files. */
+    static final int SKIPPED_AFTER_TIMEOUT = 100;
     private static final long KILL_TIMEOUT_MS = 5_000;
 
     private final List<String> program;
     private final long timeoutMs;
     private final Consumer<String> warnings;
     private String lastFailure;
+    private int skipCount;
 
     /** @param warnings receives each failure, unless the previous call failed in the same way. */
     Fallocate(final List<String> program, final long timeoutMs, final Consumer<String> warnings)
@@ -33,6 +36,13 @@ final class Fallocate
     /** See {@link Disk#allocate}. */
     boolean allocate(final Path file, final long length)
     {
+        if (skipCount > 0)
+        {
+            skipCount--;
+
+            return false;
+        }
+
         final String failure = run(file, length);
         if (null != failure && !failure.equals(lastFailure))
         {
@@ -58,6 +68,7 @@ final class Fallocate
                 return 0 == process.exitValue() ? null : "exit status " + process.exitValue() + ": " + outputOf(process);
             }
 
+            skipCount = SKIPPED_AFTER_TIMEOUT;
             // The process must have exited before the file is used, as some C libraries emulate the call with writes.
             if (!exitsWithin(process.destroyForcibly(), KILL_TIMEOUT_MS))
             {

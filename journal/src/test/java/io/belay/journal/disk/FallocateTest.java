@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,22 @@ class FallocateTest
 
     @TempDir
     private Path directory;
+
+    @Test
+    void shouldNotWaitForEveryFileAfterATimeout()
+    {
+        final List<String> program = new ArrayList<>(List.of("sh", "-c", "exec sleep 600", "fallocate"));
+        final Fallocate fallocate = new Fallocate(program, 1, warnings::add);
+        for (int i = 0; i <= Fallocate.SKIPPED_AFTER_TIMEOUT; i++)
+        {
+            assertFalse(fallocate.allocate(directory.resolve("file"), 4096));
+            program.set(0, "./missing-program"); // Another attempt would cause another warning.
+        }
+
+        assertEquals(1, warnings.size());
+        fallocate.allocate(directory.resolve("file"), 4096);
+        assertEquals(2, warnings.size());
+    }
 
     @ParameterizedTest
     @CsvSource({
