@@ -333,6 +333,22 @@ class ClientWindowsTest
     }
 
     @Test
+    void shouldDeduplicateAcrossTheIntBoundariesAndNearTheHighestNumbers()
+    {
+        for (final long boundary : new long[]{ 1L << 31, 1L << 32, Long.MAX_VALUE - 10 })
+        {
+            txid = boundary - 3;
+            frames(CLIENT, boundary - 2, 5);
+            for (long number = boundary - 2; number <= boundary + 2; number++)
+            {
+                assertFound(CLIENT, number, number);
+            }
+
+            assertEquals(Remembered.NEW, windows.find(CLIENT, boundary + 3));
+        }
+    }
+
+    @Test
     void shouldCreateIndependentCopy()
     {
         frames(CLIENT, 1, 20);

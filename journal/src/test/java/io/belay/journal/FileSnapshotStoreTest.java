@@ -356,6 +356,19 @@ class FileSnapshotStoreTest
     }
 
     @Test
+    void shouldOrderGenerationsBeyondSixDigitsAtTheHighestTxids() throws IOException
+    {
+        final long txid = Long.MAX_VALUE - 1_000_000;
+        Files.move(rig.store.file(rig.store(txid, new byte[1])), rig.marketDirectory().resolve(txid + "-999999.snapshot"));
+        rig.open();
+        final StoredSnapshot next = rig.store(txid, new byte[2]);
+        rig.open();
+
+        assertEquals(1_000_000, next.generation());
+        assertEquals(next, rig.store.newest(MARKET_ID, txid));
+    }
+
+    @Test
     void shouldDeleteIncompleteSnapshotAfterRestart() throws IOException
     {
         final StoredSnapshot stored = rig.store(10, new byte[10]);

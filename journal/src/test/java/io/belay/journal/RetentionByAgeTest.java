@@ -277,6 +277,26 @@ class RetentionByAgeTest
     }
 
     @Test
+    void shouldKeepExpiringAndNumberingWhenRestartedMoreOftenThanTheAgeLimit()
+    {
+        try (ChronicleJournal journal = open())
+        {
+            Journals.append(journal, frames, 3, 100);
+            journal.sync();
+        }
+
+        for (int restart = 0; restart < 4; restart++)
+        {
+            try (ChronicleJournal journal = open())
+            {
+                assertEquals(3, journal.markets().get(Frames.MARKET).lastTxid());
+                idle(journal, 5);
+                assertKept(0 == restart, journal, "after restart " + restart);
+            }
+        }
+    }
+
+    @Test
     void shouldNotRollByAgeWhileExpiredFilesAreRetained()
     {
         try (ChronicleJournal journal = open())

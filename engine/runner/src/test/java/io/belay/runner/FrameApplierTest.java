@@ -318,6 +318,19 @@ class FrameApplierTest
     }
 
     @Test
+    void shouldRestoreFullGatewayTablesAndEvictOnlyBeyondTheirLimit()
+    {
+        LongStream.range(1, GatewayTable.NAMED_MAX).forEach((i) -> replica.open("g" + i, 100 + i));
+        LongStream.range(0, GatewayTable.ANONYMOUS_MAX).forEach((i) -> replica.open("", 10_000 + i));
+        final TestReplica restored = replica.restored();
+        assertNotNull(restored.state.gateways.findSession(session));
+
+        restored.open("another", 99);
+        assertNull(restored.state.gateways.findSession(session));
+        assertNotNull(restored.state.gateways.find(GatewayTable.key("g1", 101)));
+    }
+
+    @Test
     void shouldSurviveCorruptFramesAndStillWriteReadableSnapshot()
     {
         final Random random = new Random(56);

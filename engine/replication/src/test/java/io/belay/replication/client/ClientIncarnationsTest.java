@@ -11,6 +11,7 @@ import io.belay.journal.MemoryJournal;
 import io.belay.replication.TestCluster;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.RefusalCode;
+import io.belay.wire.Incarnation;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -365,6 +366,24 @@ class ClientIncarnationsTest
         cluster.retry(1, "first");
         cluster.run(10);
         assertEquals(List.of("1 REFUSED CLIENT_FORGOTTEN"), cluster.outcomes);
+    }
+
+    @Test
+    void shouldStillFenceWhenTheCountOfAnEpochOverflows()
+    {
+        final long last = Incarnation.last(cluster.view.epoch());
+        cluster.incarnation = last;
+        cluster.openMarket();
+        append("a");
+        cluster.restartClient();
+        assertEquals(last + 1, cluster.incarnation);
+        append("b");
+
+        cluster.incarnation = last;
+        cluster.sessionId = 0;
+        cluster.connect();
+        append("c");
+        assertEquals(List.of("1 DURABLE", "2 DURABLE", "3 REFUSED CLIENT_REPLACED"), cluster.outcomes);
     }
 
     @Test
