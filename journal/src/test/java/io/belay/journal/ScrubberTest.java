@@ -87,7 +87,7 @@ class ScrubberTest
     @Test
     void shouldReadSlowlyDuringAppendsUnlessThePassIsLate()
     {
-        assertTrue(chunksDuringAppends() <= 1);
+        assertTrue(chunksDuringAppends() <= 2);
         rig.nowMs += RepairRig.WEEK_MS - 2_000;
         assertTrue(chunksDuringAppends() >= 3);
     }

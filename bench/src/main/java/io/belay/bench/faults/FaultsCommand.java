@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         "delay: the same with 20 ms of delay and reordering in each direction. Needs netem, or vde-switch and vde-wirefilter.",
         "catch-up: the bytes sent while a standby catches up at 200 Mbit/s through a queue of 256 KiB.",
         "slow-standby: latency at W=1 while each write of the standby takes 1.5 s, compared with a dead standby. Needs strace.",
-        "scrub: latency while the nodes verify their files, compared with the time between two passes.",
+        "scrub: latency while the nodes verify their files, compared with alternating periods in which that is paused.",
         "repair: the time from detection to repair, after different entries were damaged on both nodes."})
 public final class FaultsCommand extends PartsBenchmark
 {

@@ -13,9 +13,9 @@ public final class FaultGoals
     public static final String SLOW_STANDBY = "belay-slow-standby";
     /** System name: an owner whose standby is dead. */
     public static final String DEAD_STANDBY = "belay-dead-standby";
-    /** System name: a pair during a pass of its scrubbers. */
+    /** System name: a pair whose scrubbers are working. */
     public static final String SCRUBBING = "belay-scrubbing";
-    /** System name: the same pair between two passes. */
+    /** System name: the same pair while they are paused. */
     public static final String NOT_SCRUBBING = "belay-not-scrubbing";
     /** Metric name: the seconds from the detection of damage to its repair. */
     public static final String REPAIR = "repair";

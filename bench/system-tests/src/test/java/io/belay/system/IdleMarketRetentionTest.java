@@ -185,6 +185,44 @@ class IdleMarketRetentionTest
     }
 
     @Test
+    void shouldKeepFilesForAReleasedReaderThatIsAwayDuringTheUpgrade() throws IOException
+    {
+        cluster.with("belay.journal.retention.bytes", "4m").startNodes();
+        final MarketActions idle = cluster.market(IDLE);
+        idle.snapshot(ALPHA, idle.append(ALPHA, 1, 8));
+        cluster.alpha().crash();
+        Files.delete(cluster.directoryOf(ALPHA).resolve("reader-markets")); // No release has written this file.
+        cluster.start(ALPHA).awaitOwner(IDLE, 2);
+        cluster.alpha().awaitOwner(BTC, 2);
+        cluster.market(BTC).append(ALPHA, 12, 900_000);
+        final Path hold = cluster.directoryOf(ALPHA).resolve("reader-snapshots");
+        Await.until("the remedy is named", () -> belay("status", cluster.directoryOf(ALPHA)).out().contains("delete " + hold));
+        assertEquals(1, JournalContent.of(cluster.directoryOf(ALPHA)).frames(IDLE).size());
+
+        Files.delete(hold);
+        awaitDeleted();
+    }
+
+    @Test
+    void shouldNameALostSnapshotThatStopsRetentionUntilThePeerReturns() throws IOException
+    {
+        cluster.with("belay.journal.retention.bytes", "4m").startNodes();
+        cluster.market(IDLE).snapshot(ALPHA, cluster.market(IDLE).append(ALPHA, 2, 8) - 1);
+        Await.until("the snapshot is replicated", () -> 1 == cluster.beta().market(IDLE).snapshotTxid());
+        cluster.market(BTC).append(ALPHA, 12, 900_000);
+        cluster.beta().crash();
+        try (Stream<Path> files = Files.walk(cluster.directoryOf(ALPHA).resolve("snapshots")))
+        {
+            Files.delete(files.filter((file) -> file.toString().endsWith(".snapshot")).findFirst().orElseThrow());
+        }
+
+        Await.until("the damage is named",
+            () -> belay("status", cluster.directoryOf(ALPHA)).out().contains("expired files: its snapshot is damaged"));
+        cluster.start(BETA);
+        Await.until("the snapshot is fetched", () -> 1 == cluster.alpha().status().value(NodeField.FILES_REPAIRED));
+    }
+
+    @Test
     @Tag("soak")
     void shouldRestartAStoreWhoseEntriesAreAllDeleted()
     {

@@ -59,6 +59,7 @@ public final class Scrubber implements Agent
     private volatile String problem;
     private volatile long backlogBytes;
     private ScrubSchedule.Task task;
+    private boolean hasTask;
     private long refreshedMs;
     private long savedMs;
 
@@ -107,14 +108,21 @@ public final class Scrubber implements Agent
 
         repairs.doWork(nowMs);
         task = null == task ? schedule.next(nowMs) : task;
+        hasTask = null != task;
         final boolean mayRead = throttle.tryRead(durableSequence.getAsLong(), nowMs);
-        if (null != task && mayRead && !pauseFile.exists() && !verifier.step(task.targets(), nowMs))
+        if (hasTask && mayRead && !pauseFile.exists() && !verifier.step(task.targets(), nowMs))
         {
             task.onDone().run();
             task = null;
         }
 
         return 0;
+    }
+
+    /** Returns whether a file is being verified or repaired. If not, the thread may sleep longer. Call it on that thread. */
+    public boolean hasWork()
+    {
+        return hasTask || !repairs.damagedCycles().isEmpty();
     }
 
     private void checkSuspects(final long nowMs)
@@ -157,6 +165,7 @@ public final class Scrubber implements Agent
         backlogBytes = catalog.all().stream().filter((cycle) -> cycle.firstSequence() > cursor.newestSequence)
             .map(Cycle::summary).filter(Objects::nonNull).mapToLong(CycleSummary::bytesLength).sum();
         schedule.sample().forEach((target) -> verifier.checkLength(target, nowMs));
+        verifier.closeIfDeleted();
         verifier.retryFailed(nowMs);
         journalTargets.repairNewlySealed(nowMs);
         journalTargets.checkClients();

@@ -81,6 +81,15 @@ final class TargetVerifier implements AutoCloseable
         return true;
     }
 
+    /** Closes a file that has been deleted during a pause, so that its space is freed. */
+    void closeIfDeleted()
+    {
+        if (null != current && !current.isCurrent())
+        {
+            endCheck();
+        }
+    }
+
     private void endCheck()
     {
         reader.closeFile();

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -25,7 +24,6 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.StoredSnapshot;
-import io.belay.journal.internal.Scrubber;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
@@ -330,7 +328,9 @@ public final class NodeWiring implements AutoCloseable
         final Stream<RetentionProbe.Hold> markets = roles.stream().map(MarketRoles::effective).map((market) ->
             new RetentionProbe.Hold("market " + market.name(), replication.snapshots().retainedFrom(market.marketId()),
                 config.plainStreams().contains(market.name()) ?
-                "its frames are not committed yet, or a standby is catching up" : "store a newer snapshot of it"));
+                "its frames are not committed yet, or a standby is catching up" :
+                null == snapshots.unreplacedDamage(market.marketId()) ? "store a newer snapshot of it" :
+                "its snapshot is damaged, and no other copy has been found yet; store a new one"));
 
         return Stream.concat(Stream.concat(markets, controlEntries.holds()),
             null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
@@ -508,8 +508,7 @@ public final class NodeWiring implements AutoCloseable
         threads.start(reports, reports.idleStrategy());
         threads.start(tasks.watchThread("housekeeping", journal.housekeeping()), new HousekeepingIdleStrategy());
         threads.start(snapshots, new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
-        threads.start(tasks.watchThread("scrubber", scrubber),
-            new SleepingIdleStrategy(TimeUnit.MILLISECONDS.toNanos(Scrubber.IDLE_MS)));
+        threads.start(tasks.watchThread("scrubber", scrubber), scrubber.idleStrategy());
         threads.start(tasks.watchThread("repair-transfer", scrubber.repairAgent()),
             new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
         threads.start(tasks, new SleepingIdleStrategy(TaskMonitor.INTERVAL_NS));

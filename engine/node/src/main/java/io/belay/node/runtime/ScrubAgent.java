@@ -22,7 +22,9 @@ import io.belay.node.status.NodeErrors;
 import io.belay.replication.Replication;
 import io.belay.replication.SnapshotAgent;
 import io.belay.replication.internal.repair.RepairAgent;
+import io.belay.wake.TwoRateIdleStrategy;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Runs the node's {@link Scrubber}, and reports its findings in the log, the event log and the counters. */
@@ -30,6 +32,8 @@ final class ScrubAgent implements Agent, ScrubListener
 {
     /** A short interval makes the passes continuous, and does not make them overdue. */
     private static final long PASS_MS_MIN = TimeUnit.DAYS.toMillis(7);
+    /** Without work, the thread only has to notice the damage that readers report. */
+    private static final long LONG_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final long intervalMs;
     private final Scrubber scrubber;
@@ -66,6 +70,18 @@ final class ScrubAgent implements Agent, ScrubListener
     RepairAgent repairAgent()
     {
         return repairAgent;
+    }
+
+    IdleStrategy idleStrategy()
+    {
+        return new TwoRateIdleStrategy(TimeUnit.MILLISECONDS.toNanos(Scrubber.IDLE_MS), LONG_PARK_NS)
+        {
+            @Override
+            protected boolean isWorkExpected(final long parkNumber)
+            {
+                return scrubber.hasWork();
+            }
+        };
     }
 
     @Override
