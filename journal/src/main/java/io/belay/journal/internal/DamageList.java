@@ -54,12 +54,22 @@ final class DamageList
         if (null != damage)
         {
             repairedCount.incrementAndGet();
-            forget(file);
+            remove(file);
             listener.onRepaired(damage);
         }
     }
 
     void forget(final Path file)
+    {
+        final Damage damage = byFile.get(file);
+        if (null != damage)
+        {
+            remove(file);
+            listener.onDeleted(damage);
+        }
+    }
+
+    private void remove(final Path file)
     {
         byFile.remove(file);
         all = List.copyOf(byFile.values());

@@ -11,4 +11,9 @@ public interface ScrubListener
     default void onRepaired(final Damage damage)
     {
     }
+
+    /** Called when a damaged file is no longer needed, and has been deleted without a repair. */
+    default void onDeleted(final Damage damage)
+    {
+    }
 }

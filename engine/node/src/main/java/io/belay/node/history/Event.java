@@ -57,7 +57,7 @@ public record Event(
         RESUMED,
         /** A journal file or a snapshot was found to be corrupt, unreadable or missing. */
         DAMAGED,
-        /** A damaged file was repaired or replaced. The duration is the time since the damage was found. */
+        /** A damaged file was repaired, replaced or deleted. The duration is the time since the damage was found. */
         REPAIRED;
 
         /** Returns the name under which this kind is stored and printed. */

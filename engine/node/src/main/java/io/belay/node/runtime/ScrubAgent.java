@@ -120,8 +120,19 @@ final class ScrubAgent implements Agent, ScrubListener
     @Override
     public void onRepaired(final Damage damage)
     {
+        onResolved(damage, Damage.Kind.SNAPSHOT == damage.kind() ? "has been replaced" : "has been repaired");
+    }
+
+    @Override
+    public void onDeleted(final Damage damage)
+    {
+        onResolved(damage, "is no longer retained, and needs no repair");
+    }
+
+    private void onResolved(final Damage damage, final String outcome)
+    {
         final Long foundNs = foundNsByFile.remove(damage.file());
-        final String text = damage.file() + (Damage.Kind.SNAPSHOT == damage.kind() ? " has been replaced" : " has been repaired");
+        final String text = damage.file() + " " + outcome;
         reporting.errors.onCleared(new CorruptJournalException(damage.message()), text);
         log(Event.Kind.REPAIRED, damage, text, "", null == foundNs ? 0 : System.nanoTime() - foundNs);
         repairAgent.onFileRepaired();
@@ -143,7 +154,8 @@ final class ScrubAgent implements Agent, ScrubListener
     {
         final List<Damage> all = scrubber.damage();
 
-        return all.isEmpty() ? null : (all.size() > 1 ? all.size() + " files are damaged. " : "") + all.get(0).message();
+        return all.isEmpty() ? null : (all.size() > 1 ? all.size() + " files are damaged. " : "") + all.get(0).message() +
+            (repairAgent.lacksPeer() ? " No other node of version 0.4.0 or later is reachable." : "");
     }
 
     /** Returns why scrubbing has failed or is overdue, or null if neither is the case. Thread-safe. */

@@ -92,6 +92,12 @@ public final class RepairAgent implements Agent
         sharedStates.onJournalRepaired();
     }
 
+    /** Returns whether files wait for entries while no other node can be asked. Thread-safe. */
+    public boolean lacksPeer()
+    {
+        return client.lacksPeer();
+    }
+
     @Override
     public int doWork()
     {

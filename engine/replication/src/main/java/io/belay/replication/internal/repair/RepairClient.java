@@ -88,6 +88,12 @@ final class RepairClient
         return !requests.isEmpty() || nextPair < roundRepairs.size() * roundPeers.size();
     }
 
+    /** Thread-safe. */
+    boolean lacksPeer()
+    {
+        return !repairs.get().isEmpty() && peers.keySet().stream().noneMatch(isAvailable::test);
+    }
+
     private int beginRound(final long nowNs)
     {
         final List<PendingRepair> pending = repairs.get();
