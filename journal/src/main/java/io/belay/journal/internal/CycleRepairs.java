@@ -35,6 +35,8 @@ final class CycleRepairs implements AutoCloseable
         private Cycle cycle;
         /** Null between attempts. */
         private CycleRepair repair;
+        /** The file's length and modification time when the last attempt began. */
+        private List<Long> attributes;
         private long missingCount;
         private long sinceMs;
         private long retryMs;
@@ -95,6 +97,12 @@ final class CycleRepairs implements AutoCloseable
                 remove(job);
                 damage.forget(job.cycle.path());
             }
+            else if (null != job.attributes && !job.attributes.equals(attributesOf(job.cycle)))
+            {
+                job.attributes = null; // An operator may be putting the file back.
+                job.retryMs = 0;
+                retryLater(job, nowMs);
+            }
             else if (null != job.repair)
             {
                 awaitEntries(job, nowMs);
@@ -116,6 +124,7 @@ final class CycleRepairs implements AutoCloseable
 
     private void begin(final Job job, final long nowMs) throws IOException
     {
+        job.attributes = attributesOf(job.cycle);
         if (job.retryMs > 0 && isRestored(job.cycle))
         {
             onRepaired(job);
@@ -135,6 +144,11 @@ final class CycleRepairs implements AutoCloseable
             publish();
             awaitEntries(job, nowMs);
         }
+    }
+
+    private static List<Long> attributesOf(final Cycle cycle)
+    {
+        return List.of(cycle.path().toFile().length(), cycle.path().toFile().lastModified());
     }
 
     /** A read error may have been transient, or an operator may have put the file back. */
