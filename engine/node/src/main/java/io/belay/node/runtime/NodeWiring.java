@@ -24,6 +24,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.internal.NewestSnapshotFile;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
@@ -62,6 +63,7 @@ import io.belay.wake.EarlyAckWait;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import io.belay.wake.YieldAfterWork;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.Agent;
@@ -102,6 +104,7 @@ public final class NodeWiring implements AutoCloseable
     private final NodeFailureHandler failures;
     private final NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private final FileSnapshotStore snapshots;
+    private final NewestSnapshotFile newestSnapshots;
     private final Replication replication;
     private final MissingSnapshotProbe missingSnapshots;
     private final ControlEntryRetentionAgent controlEntries;
@@ -157,6 +160,9 @@ public final class NodeWiring implements AutoCloseable
             errors);
         ownerLiveness = new OwnerLivenessMonitor(replication.journal()::heartbeatCount, replication.owner()::hasAnnouncedStop,
             journalSecond, config.replicaTimeoutNs(), errors);
+        newestSnapshots = new NewestSnapshotFile(config.snapshots().directory(), errors);
+        roles.stream().map((role) -> role.effective().name()).filter((market) -> !config.plainStreams().contains(market))
+            .forEach((market) -> newestSnapshots.detectLoss(MarketId.of(market)));
         snapshots = FileSnapshotStore.open(config.snapshots(), errors);
         controlEntries = new ControlEntryRetentionAgent(Path.of(aeronStreams.directoryName()), journal, config, nanoClock);
         if (config.retentionBytes() > 0 || config.retentionAgeMs() > 0)
@@ -175,6 +181,7 @@ public final class NodeWiring implements AutoCloseable
     private void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)
     {
         controlEntries.onNewestSnapshot(marketId, replication.snapshots().isPlainStream(marketId) ? null : snapshot);
+        newestSnapshots.write(marketId, snapshot);
         missingSnapshots.onNewestSnapshot(marketId, snapshot);
         final boolean isOlder = marketGauges.get(marketId).publishSnapshot(snapshot);
         if (null != files)

@@ -1,0 +1,72 @@
+package io.belay.journal.internal;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import io.belay.journal.StoredSnapshot;
+import io.belay.journal.snapshot.SnapshotName;
+import io.belay.wire.MarketId;
+import org.agrona.ErrorHandler;
+
+/**
+ * Records the name of each market's newest snapshot. If that snapshot is lost while the node is stopped, the market would
+ * otherwise seem to have none, and retention would delete the frames after it. The record is not fsynced: an outdated or invalid
+ * one only leaves such a loss undetected.
+ */
+public record NewestSnapshotFile(Path snapshotsDirectory, ErrorHandler errorHandler)
+{
+    /** Records a market's newest snapshot, which is null if it has none. */
+    public void write(final long marketId, final StoredSnapshot newest)
+    {
+        try
+        {
+            if (null == newest)
+            {
+                Files.deleteIfExists(path(marketId));
+            }
+            else
+            {
+                Files.writeString(path(marketId), SnapshotName.stored(newest.txid(), newest.generation()));
+            }
+        }
+        catch (final IOException ex)
+        {
+            onFailure(marketId, ex);
+        }
+    }
+
+    /** Marks the recorded snapshot as damaged if it is missing. Call this before the store is opened. */
+    public void detectLoss(final long marketId)
+    {
+        final Path path = path(marketId);
+        try
+        {
+            final String name = Files.exists(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
+            if (SnapshotName.generation(name) > 0 && Files.notExists(path.resolveSibling(name)))
+            {
+                final Path damaged = path.resolveSibling(name.replace(SnapshotName.STORED_SUFFIX, SnapshotName.DAMAGED_SUFFIX));
+                final String superseded = name.replace(SnapshotName.STORED_SUFFIX, SnapshotName.SUPERSEDED_SUFFIX);
+                if (Files.notExists(damaged) && Files.notExists(path.resolveSibling(superseded)))
+                {
+                    Files.createFile(damaged);
+                }
+            }
+        }
+        catch (final IOException ex)
+        {
+            onFailure(marketId, ex);
+        }
+    }
+
+    private void onFailure(final long marketId, final IOException cause)
+    {
+        errorHandler.onError(new IOException(path(marketId) + " cannot be used: " + cause + ". Check the disk", cause));
+    }
+
+    private Path path(final long marketId)
+    {
+        return snapshotsDirectory.resolve(MarketId.toHex(marketId)).resolve("newest");
+    }
+}
