@@ -90,7 +90,11 @@ final class SimDamage
         final long origin = CommonPoint.origin(node.disk.journal().markets().get(Entry.marketId(entry, 0)).chain());
         final WrongEntry kind = random.any(List.of(WrongEntry.values()));
         entry.byteArray()[entry.capacity() - 1] ^= 1;
-        if (WrongEntry.OTHER_HISTORY == kind)
+        if (WrongEntry.OTHER_HISTORY == kind && 0 == sequence % 3)
+        {
+            new WalFrameEncoder().wrap(entry, Entry.HEADER_LENGTH).txid(Entry.txid(entry, 0) + 1);
+        }
+        else if (WrongEntry.OTHER_HISTORY == kind)
         {
             new WalFrameEncoder().wrap(entry, Entry.HEADER_LENGTH).epoch(Entry.epoch(entry, 0) + 1);
         }
