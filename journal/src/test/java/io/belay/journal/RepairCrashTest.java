@@ -60,7 +60,7 @@ class RepairCrashTest
         }
     }
 
-    private static void check(final RepairRig rig, final Path image, final Path file, final byte[] damaged) throws IOException
+    static void check(final RepairRig rig, final Path image, final Path file, final byte[] damaged) throws IOException
     {
         final boolean isCommitted =
             !Arrays.equals(damaged, contentOf(file)) || Files.exists(CycleName.summary(CycleReplacement.staged(file)));
@@ -82,7 +82,7 @@ class RepairCrashTest
         return image.resolve("queue").resolve(file.getFileName());
     }
 
-    private static byte[] contentOf(final Path file) throws IOException
+    static byte[] contentOf(final Path file) throws IOException
     {
         return Files.exists(file) ? Files.readAllBytes(file) : null;
     }
