@@ -1,14 +1,27 @@
 package io.belay.node;
 
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -22,6 +35,7 @@ import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.CycleName;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.transport.Await;
+import io.belay.wire.MarketId;
 import io.belay.wire.TestLevel;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
@@ -31,15 +45,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
-import static io.belay.fixture.Cluster.BTC;
-import static io.belay.fixture.Commands.belay;
-import static io.belay.fixture.Commands.expect;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 /** Running nodes contain damage to their files, and repair it from each other. */
 @Tag("slow")
 class NodeRepairTest
@@ -48,6 +53,7 @@ class NodeRepairTest
     private static final String SCRUB_INTERVAL = "belay.journal.scrub.interval";
     private static final int ROUND_COUNT = Integer.getInteger("belay.test.rounds", TestLevel.count(5, 5, 200));
     private static final int ROUNDS_PER_CRASH = 5;
+    private static final int ROUNDS_PER_HISTORY = 20;
     private static final int SECTOR_BYTES = 4096;
     private static final int ETH_FRAME_COUNT = 300;
     private static final int BTC_FRAME_COUNT = 50;
@@ -124,6 +130,7 @@ class NodeRepairTest
         awaitRepairs(ALPHA, 1);
         awaitRepairs(BETA, 1);
         assertJournalsEqual();
+        read(ETH, ETH_FRAME_COUNT);
         assertEquals(epoch, cluster.alpha().market(BTC).epoch());
         Await.until("the event is logged", () -> belay("events", cluster.directoryOf(BETA)).out().contains("has been repaired"));
 
@@ -147,19 +154,79 @@ class NodeRepairTest
 
             assertArrayEquals(original, Files.readAllBytes(snapshot(node)));
         }
+
+        Files.move(snapshot(BETA).getParent(), cluster.directory().resolve("lost"));
+        awaitRepairs(BETA, 2);
+        assertEquals(-1, Files.mismatch(snapshot(ALPHA), snapshot(BETA)));
+    }
+
+    @Test
+    void shouldKeepTheFramesAfterASnapshotThatAStoppedNodeHasLost() throws IOException
+    {
+        final JournalHistory history = new JournalHistory(cluster);
+        cluster.startNodes();
+        final long txid = history.snapshot(BTC);
+        Await.until("the snapshot is replicated", () -> txid == cluster.beta().market(BTC).snapshotTxid());
+        cluster.market(BTC).append(ALPHA, 1, 8);
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        Files.delete(snapshot(ALPHA));
+
+        cluster.start(ALPHA);
+        awaitOutput("status", "task repair BLOCKED: snapshot");
+        cluster.start(BETA);
+
+        awaitRepairs(ALPHA, 1);
+        assertEquals(-1, Files.mismatch(snapshot(ALPHA), snapshot(BETA)));
+        assertTrue(JournalContent.of(cluster.directoryOf(ALPHA)).frames(BTC).stream().anyMatch((frame) -> frame.txid() > txid));
+    }
+
+    @Test
+    void shouldReportThatRetentionHasDeletedADamagedFile() throws IOException
+    {
+        final JournalHistory history = new JournalHistory(cluster);
+        cluster.start(ALPHA, "belay.markets", BTC, "belay.market.w", "1", "belay.market.standby", "").awaitLive(BTC);
+        history.snapshot(BTC);
+        final long txid = cluster.market(BTC).append(ALPHA, 1, 8);
+        final Supplier<Optional<Cycle>> retained = () -> sealed(ALPHA).stream()
+            .filter((cycle) -> txid == cycle.summary().market(MarketId.of(BTC)).lastTxid()).findFirst();
+        Await.until("the frame's file is sealed", () -> retained.get().isPresent());
+        final Path file = retained.get().orElseThrow().path();
+        Files.delete(file);
+        awaitOutput("status", "No other node of version 0.4.0 or later is reachable");
+
+        history.snapshot(BTC);
+
+        awaitOutput("events", file + " is no longer retained");
+        awaitRepairs(ALPHA, 0);
+    }
+
+    private void awaitOutput(final String command, final String text)
+    {
+        Await.until(command + " prints " + text,
+            () -> belay(command, cluster.directoryOf(ALPHA)).out().contains(text), cluster.alpha()::err);
     }
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void shouldEndWithEqualJournalsAfterSeededDamage() throws IOException
     {
-        cluster.with(SCRUB_INTERVAL, "1ms");
-        start();
+        final JournalHistory history = new JournalHistory(cluster);
+        cluster.with(SCRUB_INTERVAL, "1ms").startNodes();
         final long firstSeed = Long.getLong("belay.test.seed", 1);
         for (long seed = firstSeed; seed < firstSeed + ROUND_COUNT; seed++)
         {
             final SplittableRandom random = new SplittableRandom(seed);
+            if (0 == (seed - firstSeed) % ROUNDS_PER_HISTORY)
+            {
+                history.renew(new SplittableRandom(-seed));
+            }
+
             final String node = random.nextBoolean() ? ALPHA : BETA;
+            Await.until("a file is sealed", () -> !history.replicated(node).isEmpty());
+            final List<Cycle> cycles = history.replicated(node);
+            final JournalContent before = JournalContent.of(cluster.directoryOf(node));
+            final byte[] snapshot = Files.readAllBytes(snapshot(node));
             final boolean isStopped = 0 == seed % ROUNDS_PER_CRASH;
             final long repairCount = isStopped ? 0 : value(node, NodeField.FILES_REPAIRED) + 1;
             if (isStopped)
@@ -167,15 +234,23 @@ class NodeRepairTest
                 cluster.node(node).crash();
             }
 
-            damage(node, seed, random);
+            damage(node, cycles, seed, random);
             if (isStopped)
             {
                 restart(node);
             }
 
-            cluster.market(random.nextBoolean() ? BTC : ETH).append(ALPHA, 50, 8 + random.nextInt(200));
+            history.awaitHealthy();
+            history.append(random);
             awaitRepairs(node, repairCount);
+            awaitIntact(node, snapshot);
+            awaitRepairs(node, repairCount); // A restarted node may have found the damage only now.
             assertJournalsEqual();
+            final JournalContent after = JournalContent.of(cluster.directoryOf(node));
+            for (final String market : cluster.markets())
+            {
+                assertEquals(before.entries(market), after.entries(market).subList(0, before.entries(market).size()));
+            }
         }
     }
 
@@ -193,16 +268,27 @@ class NodeRepairTest
             expect(0, "", belay("verify", cluster.directoryOf(node), "--repair", "--config", cluster.file(node)));
             cluster.start(node);
         }
-
-        cluster.markets().forEach(cluster.beta()::awaitWell);
-        cluster.markets().forEach((market) -> cluster.alpha().awaitOwner(market, 2));
-        final long sealedBytes = BTC_FRAME_COUNT * 100_000L;
-        Await.until("a whole pass has ended", () -> value(node, NodeField.SCRUBBED_BYTES) > 2 * sealedBytes);
     }
 
-    private void damage(final String node, final long seed, final SplittableRandom random) throws IOException
+    private void awaitIntact(final String node, final byte[] snapshot)
     {
-        final List<Cycle> cycles = sealed(node);
+        Await.until("the files of " + node + " are intact", () ->
+        {
+            try
+            {
+                return Arrays.equals(snapshot, Files.readAllBytes(snapshot(node))) &&
+                    0 == belay("verify", cluster.directoryOf(node)).code();
+            }
+            catch (final IOException | UncheckedIOException | NoSuchElementException ex)
+            {
+                return false; // The snapshot is being replaced.
+            }
+        }, cluster.node(node)::err);
+    }
+
+    private void damage(final String node, final List<Cycle> cycles, final long seed, final SplittableRandom random)
+        throws IOException
+    {
         final Cycle cycle = cycles.get(random.nextInt(cycles.size()));
         final Path file = switch (random.nextInt(10))
         {
@@ -211,7 +297,7 @@ class NodeRepairTest
             default -> cycle.path();
         };
 
-        // Most bytes are zeros in long frames. The others are the headers of the file and of its records.
+        // Most of a file is zeros, which a fault might not change.
         final byte[] bytes = Files.readAllBytes(file);
         final int[] offsets = IntStream.range(0, bytes.length).filter((i) -> 0 != bytes[i]).toArray();
         final int offset = offsets[random.nextInt(offsets.length)];
@@ -250,8 +336,12 @@ class NodeRepairTest
         final JournalContent beta = JournalContent.of(cluster.directoryOf(BETA));
         for (final String market : cluster.markets())
         {
-            assertEquals(alpha.entriesToLastFrame(market), beta.entriesToLastFrame(market));
-            assertEquals(1, alpha.frames(market).get(0).txid());
+            // Retention may have deleted different control entries before the first frame.
+            final List<JournalContent.Item> first = alpha.entriesToLastFrame(market);
+            final List<JournalContent.Item> second = beta.entriesToLastFrame(market);
+            final int count = Math.min(first.size(), second.size());
+            assertEquals(first.subList(first.size() - count, first.size()), second.subList(second.size() - count, second.size()));
+            assertEquals(alpha.frames(market), beta.frames(market));
         }
 
         expect(0, "", belay("verify", cluster.directoryOf(ALPHA)));
