@@ -28,7 +28,7 @@ import org.agrona.concurrent.EpochClock;
 final class LocalEntriesCopier
 {
     private static final long RETRY_MS_MIN = 1_000;
-    private static final long RETRY_MS_MAX = 600_000;
+    private static final long RETRY_MS_MAX = 60_000;
     /** Files are read without throttling. The pause after each is this many times as long, up to a limit. */
     private static final int PAUSE_FACTOR = 4;
     private static final long PAUSE_MS_MAX = 1_000;
