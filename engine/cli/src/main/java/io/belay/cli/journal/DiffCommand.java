@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
         "1:the journals differ",
         "2:invalid command line",
         "3:a journal is corrupt; the entries before the corruption were compared",
-        "6:a directory does not exist, is not a journal or has a newer format, or a requested market is in neither journal",
+        "6:a directory does not exist, is not a journal or has a newer format, a requested market is in neither journal, " +
+            "or retention deleted entries during each attempt",
         "74:standard output cannot be written, for example because the disk is full",
         "141:standard output was closed"},
     mixinStandardHelpOptions = true)

@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
         "0:all requested entries were printed",
         "2:invalid command line",
         "3:the journal is corrupt; the entries before the corruption were printed",
-        "6:the directory does not exist, is not a journal or has a newer format, or a requested market has no entry",
+        "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or " +
+            "retention deleted entries during the read",
         "74:standard output cannot be written, for example because the disk is full",
         "141:standard output was closed"},
     mixinStandardHelpOptions = true)

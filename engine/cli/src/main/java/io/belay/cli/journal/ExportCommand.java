@@ -57,7 +57,7 @@ import picocli.CommandLine.TypeConversionException;
         "2:invalid command line",
         "3:the journal is corrupt; the frames before the corruption were written",
         "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, or the " +
-            "txid of --from has been deleted",
+            "txid of --from or an unread entry has been deleted",
         "74:standard output cannot be written, for example because the disk is full",
         "130:interrupted (Ctrl-C)",
         "141:standard output was closed"},

@@ -56,7 +56,7 @@ import picocli.CommandLine.Option;
         "3:the journal is corrupt; the frames before the corruption were sent",
         "4:the media driver is not running, or was lost",
         "6:the directory does not exist, is not a journal or has a newer format, a requested market has no entry, the " +
-            "txid of --from has been deleted, or the " +
+            "txid of --from or an unread entry has been deleted, or the " +
             "target cannot accept a frame",
         "74:standard output cannot be written, for example because the disk is full",
         "130:interrupted (Ctrl-C)",
