@@ -113,6 +113,7 @@ final class CoordinatorIncarnation implements AutoCloseable
         // loss this coordinator has no record of a vote that it may just have cast.
         LockSupport.parkNanos(startNs + CoordinatorContexts.HEARTBEAT_TIMEOUT_NS - System.nanoTime());
         final ConsensusModule.Context module = contexts.consensusModule(this::terminate);
+        final ElectionBackoff backoff = new ElectionBackoff(module);
         closeOnShutdown(ConsensusModule.launch(module));
         electionState = module.electionStateCounter();
         role = module.clusterNodeRoleCounter();
@@ -131,7 +132,8 @@ final class CoordinatorIncarnation implements AutoCloseable
                 new StalledLeaderDetector(archive.context().archiveMarkFile()::activityTimestampVolatile, this::isLeader,
                     this::resignLeadership, SystemNanoClock.INSTANCE),
                 watchdog.attach(
-                    () -> !isElecting() && !hasServiceFailedToJoin, () -> hasServiceFailedToJoin || log.isOpen()))));
+                    () -> !isElecting() && !hasServiceFailedToJoin,
+                    () -> hasServiceFailedToJoin || log.isOpen() || backoff.isStuck(clock.time())))));
         AgentRunner.startOnThread(agentRunner, threads);
     }
 

@@ -20,7 +20,7 @@ final class RejoinWatchdog implements Agent
     private final Runnable onTimeout;
     private final NanoClock clock;
     private BooleanSupplier hasJoined;
-    private BooleanSupplier isLeaderReachable;
+    private BooleanSupplier isJoinDue;
     private long timeoutNs = TIMEOUT_NS;
     private long waitingSinceNs;
 
@@ -40,13 +40,13 @@ final class RejoinWatchdog implements Agent
      * Attaches the watchdog to a new incarnation and restarts its timer.
      *
      * @param isParticipating returns whether the local coordinator is a follower or the leader.
-     * @param hasLeader returns whether a leader is reachable.
+     * @param shouldHaveJoined returns whether a leader is reachable, or the election is stuck.
      * @return this agent, to be run by the incarnation.
      */
-    Agent attach(final BooleanSupplier isParticipating, final BooleanSupplier hasLeader)
+    Agent attach(final BooleanSupplier isParticipating, final BooleanSupplier shouldHaveJoined)
     {
         hasJoined = isParticipating;
-        isLeaderReachable = hasLeader;
+        isJoinDue = shouldHaveJoined;
         waitingSinceNs = clock.nanoTime();
 
         return this;
@@ -61,7 +61,7 @@ final class RejoinWatchdog implements Agent
             timeoutNs = TIMEOUT_NS;
             waitingSinceNs = nowNs;
         }
-        else if (!isLeaderReachable.getAsBoolean())
+        else if (!isJoinDue.getAsBoolean())
         {
             waitingSinceNs = nowNs;
         }

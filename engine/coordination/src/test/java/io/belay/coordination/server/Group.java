@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -31,11 +32,13 @@ import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.wal.Alone;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Await;
+import io.belay.transport.SteadyEpochClock;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -110,8 +113,13 @@ final class Group implements AutoCloseable
 
     void start(final String name, final Function<MediaDriver.Context, MediaDriver> drivers)
     {
-        final Coordinator member =
-            Coordinator.prepare(members, name, directoryOf(name), drivers, (error) -> errors.add(error.toString()), () -> {});
+        start(name, drivers, SteadyEpochClock::new);
+    }
+
+    void start(final String name, final Function<MediaDriver.Context, MediaDriver> drivers, final Supplier<EpochClock> clocks)
+    {
+        final Coordinator member = Coordinator.prepare(
+            members, name, directoryOf(name), drivers, (error) -> errors.add(error.toString()), () -> {}, clocks);
         member.start(CoordinatorLog.Listener.NONE);
         running.put(name, member);
     }
