@@ -219,7 +219,7 @@ public final class FilesSettings
     }
 
     /**
-     * Connects to the owner of the files market. The client can reach other machines if client addresses are configured;
+     * Connects to the owner of the files market. The client can reach other machines if their nodes have client addresses;
      * otherwise the owner must be on this machine.
      *
      * @param context the client's context, which this method completes.
@@ -230,7 +230,7 @@ public final class FilesSettings
     {
         final NodeConfig node = node();
         context.link(link()).aeronDirectoryName(driverDirectory());
-        if (keys.clientAddresses().findAny().isPresent())
+        if (keys.clientAddresses().anyMatch((each) -> null == node || !each.getKey().equals(keys.name())))
         {
             keys.clientAddresses().filter((each) -> null == node)
                 .forEach((each) -> context.remoteNode(each.getKey(), each.getValue()));
