@@ -149,19 +149,24 @@ public final class Doctor
             isAnyRunning |= isRunning;
         }
 
+        final List<Network.PathTarget> targets = new ArrayList<>();
         if (!configuredNodes.isEmpty())
         {
             final List<NodeConfig.NodeAddress> peers = nodeConfig().nodes().values().stream()
                 .filter((peer) -> localNodes.stream().noneMatch((node) -> node.name().equals(peer.name()))).toList();
             peers.forEach((peer) -> checks.add(LinkChecks.peer(peer, reachability.get(peer.name()))));
-            checks.addAll(new PathChecks(files, network, nodeConfig())
-                .of(peers.stream().filter((peer) -> !DatagramSize.isLoopback(peer.endpoint())).toList()));
+            peers.stream().filter((peer) -> !DatagramSize.isLoopback(peer.endpoint())).forEach((peer) ->
+                targets.add(new Network.PathTarget(true, peer.name(), peer.endpoint(), nodeConfig().walMtuBytes())));
         }
 
         if (null != members)
         {
             checks.add(LinkChecks.coordinators(network, members, driver.link(), isAnyRunning));
+            members.all().stream().filter((member) -> !hostResolver.isLocal(member.host())).forEach((member) ->
+                targets.add(new Network.PathTarget(false, member.name(), member.archiveEndpoint(), DatagramSize.ANY_PATH_BYTES)));
         }
+
+        checks.addAll(new PathChecks(files, network, driver.link()).of(targets));
     }
 
     private NodeConfig nodeConfig()

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,6 @@ import io.belay.journal.OutputFile;
 import io.belay.node.NodeConfig;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
-import io.belay.node.runtime.NodeReport;
 import io.belay.support.text.Paragraph;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;
@@ -125,21 +125,20 @@ public final class DoctorCommand implements Callable<Integer>
         }
 
         @Override
-        public Map<String, PathProbe.Result> probePaths(
-            final List<NodeConfig.NodeAddress> peers, final int datagramBytes, final LinkConfig link)
+        public Map<PathTarget, PathProbe.Result> probePaths(final List<PathTarget> targets, final LinkConfig link)
         {
             try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
                 AeronStreams streams =
                     AeronStreams.connect(driver.aeronDirectoryName(), "belay-doctor", Connector.TIMEOUT_NS, (error) -> { }))
             {
-                final Map<String, PathProbe> probes = new TreeMap<>();
-                peers.forEach((peer) -> probes.put(peer.name(), new PathProbe(
-                    streams.aeron(), peer.endpoint(), NodeReport.REQUEST_STREAM_ID, datagramBytes, System.nanoTime())));
-                final Map<String, PathProbe.Result> results = new TreeMap<>();
+                final Map<PathTarget, PathProbe> probes = new HashMap<>();
+                targets.forEach((target) -> probes.put(target, new PathProbe(
+                    streams.aeron(), target.endpoint(), target.streamId(), target.datagramBytes(), System.nanoTime())));
+                final Map<PathTarget, PathProbe.Result> results = new HashMap<>();
                 while (results.size() < probes.size())
                 {
                     LockSupport.parkNanos(POLL_INTERVAL_NS);
-                    probes.forEach((name, probe) -> results.computeIfAbsent(name, (same) -> probe.poll(System.nanoTime())));
+                    probes.forEach((target, probe) -> results.computeIfAbsent(target, (same) -> probe.poll(System.nanoTime())));
                 }
 
                 CloseHelper.closeAll(probes.values());

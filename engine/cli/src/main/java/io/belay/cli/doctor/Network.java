@@ -7,9 +7,11 @@ import java.util.Map;
 
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorAdminClient;
+import io.belay.coordination.server.StatusRequest;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.node.NodeConfig;
+import io.belay.node.runtime.NodeReport;
 import io.belay.transport.internal.PathProbe;
 
 /** The network access that {@code belay doctor} needs. Tests replace it with a fake. */
@@ -44,13 +46,31 @@ public interface Network
     CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators(GroupMembers members, LinkConfig link);
 
     /**
-     * Tests the paths to other nodes, all at the same time.
+     * Tests the paths to other machines, all at the same time.
      *
-     * @param peers         the nodes to send to.
-     * @param datagramBytes the size of a full datagram.
-     * @param link          the link encryption settings, which must match those of the nodes.
-     * @return the result for each node, by node name.
+     * @param targets the receivers.
+     * @param link    the link encryption settings, which must match those of the receivers.
+     * @return the result for each target.
      * @throws DriverRefusedException if no media driver can be started for the test.
      */
-    Map<String, PathProbe.Result> probePaths(List<NodeConfig.NodeAddress> peers, int datagramBytes, LinkConfig link);
+    Map<PathTarget, PathProbe.Result> probePaths(List<PathTarget> targets, LinkConfig link);
+
+    /** A node or coordinator, and the size of the datagrams with which the path to it is tested. */
+    record PathTarget(boolean isNode, String name, String endpoint, int datagramBytes)
+    {
+        int streamId()
+        {
+            return isNode ? NodeReport.REQUEST_STREAM_ID : StatusRequest.COORDINATOR_STREAM_ID;
+        }
+
+        PathTarget withSize(final int bytes)
+        {
+            return new PathTarget(isNode, name, endpoint, bytes);
+        }
+
+        String title()
+        {
+            return (isNode ? "node " : "coordinator ") + name;
+        }
+    }
 }

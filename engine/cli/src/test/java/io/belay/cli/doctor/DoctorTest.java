@@ -245,6 +245,23 @@ class DoctorTest
     }
 
     @Test
+    void shouldTestThePathToEachCoordinatorOnAnotherMachine()
+    {
+        properties.put("belay.coordination.members", "alpha@here:9100,beta@there:9100,c3@three:9100");
+        assertRow("path MTU coordinator c3", "-: unknown");
+        assertFalse(examine().stream().anyMatch((row) -> "path MTU coordinator alpha".equals(row.title())));
+
+        machine.paths = (bytes) -> bytes > 1100 ? PathProbe.Result.DROPS_LARGE : PathProbe.Result.PASSED;
+        final Check narrow = assertRow("path MTU coordinator beta", "only small ones pass: failure");
+        assertEquals("the path to coordinator beta carries small datagrams, but drops those of 1184 bytes", narrow.reason());
+        assertFalse(narrow.fix().contains("belay.wal.mtu"), narrow::fix);
+
+        properties.keySet().removeIf((key) -> key.toString().matches("belay\\.(node|market).*"));
+        machine.paths = (bytes) -> PathProbe.Result.PASSED;
+        assertRow("path MTU coordinator beta", "1184 bytes pass: ok");
+    }
+
+    @Test
     void shouldTestThePathWithTheConfiguredSize()
     {
         properties.put("belay.wal.mtu", "8192");

@@ -99,9 +99,8 @@ public final class FakeMachine implements Network
     }
 
     @Override
-    public Map<String, PathProbe.Result> probePaths(
-        final List<NodeConfig.NodeAddress> peers, final int datagramBytes, final LinkConfig link)
+    public Map<PathTarget, PathProbe.Result> probePaths(final List<PathTarget> targets, final LinkConfig link)
     {
-        return peers.stream().collect(Collectors.toMap(NodeConfig.NodeAddress::name, (peer) -> paths.apply(datagramBytes)));
+        return targets.stream().collect(Collectors.toMap((target) -> target, (target) -> paths.apply(target.datagramBytes())));
     }
 }

@@ -22,6 +22,8 @@ public final class StatusRequest
 {
     /** The fixed response port, which is appended to the client's address. Firewall rules may depend on it. */
     public static final String RESPONSE_PORT = ":20126";
+    /** The stream on which a coordinator receives requests, at the endpoint of its archive. It discards other messages. */
+    public static final int COORDINATOR_STREAM_ID = CoordinatorStatusAgent.REQUEST_STREAM_ID;
 
     private static final int STATUS_BYTES_MAX = 64 << 20;
     private static final int PARTS_MAX = 64;

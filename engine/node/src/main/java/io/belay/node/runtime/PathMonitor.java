@@ -178,7 +178,7 @@ final class PathMonitor implements Agent
 
     private String describeDrop(final Peer peer)
     {
-        return PathProbe.describeDrop(peer.node.name(), datagramBytes);
+        return PathProbe.describeDrop("node " + peer.node.name(), datagramBytes);
     }
 
     @Override

@@ -59,10 +59,10 @@ public final class PathProbe implements AutoCloseable
         full = new Sender(datagramBytes, nowNs);
     }
 
-    /** Describes the result {@link Result#DROPS_LARGE} for the path to a node. */
-    public static String describeDrop(final String node, final int datagramBytes)
+    /** Describes the result {@link Result#DROPS_LARGE} for the path to a receiver, such as "node beta". */
+    public static String describeDrop(final String receiver, final int datagramBytes)
     {
-        return "the path to node " + node + " carries small datagrams, but drops those of " + datagramBytes + " bytes";
+        return "the path to " + receiver + " carries small datagrams, but drops those of " + datagramBytes + " bytes";
     }
 
     /** Returns the number of full datagrams that a test has at least delivered when it has passed. */
