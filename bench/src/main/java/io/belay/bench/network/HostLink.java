@@ -25,6 +25,7 @@ public final class HostLink
     private final String address;
     private final LinkDelay delay;
     private boolean isRateLimited;
+    private boolean isDropping;
 
     HostLink(final Namespace bridge, final Namespace host, final int number, final String address)
     {
@@ -65,6 +66,7 @@ public final class HostLink
     public void drop(final String match)
     {
         host.run("nft \"add rule netdev faults in ether daddr $1 $2 counter name dropped drop\"", macAddress, match);
+        isDropping = true;
     }
 
     /** Drops a percentage of the arriving packets, above 0 and up to 100. The kernel chooses them, so no seed repeats a run. */
@@ -90,7 +92,8 @@ public final class HostLink
     /** Returns the number of packets that did not fit into the queue of the current {@linkplain #limitRate rate limit}. */
     public long overflowedPackets()
     {
-        return Long.parseLong(bridge.run("tc -s qdisc show dev $1 | sed -n 's/.*(dropped \\([0-9]*\\).*/\\1/p'", port));
+        return !isRateLimited ? 0 :
+            Long.parseLong(bridge.run("tc -s qdisc show dev $1 | sed -n 's/.*(dropped \\([0-9]*\\).*/\\1/p'", port));
     }
 
     /**
@@ -119,7 +122,12 @@ public final class HostLink
     /** Ends all faults. */
     public void heal()
     {
-        host.run("nft flush chain netdev faults in");
+        if (isDropping)
+        {
+            host.run("nft flush chain netdev faults in");
+            isDropping = false;
+        }
+
         delay.stop();
         if (isRateLimited)
         {

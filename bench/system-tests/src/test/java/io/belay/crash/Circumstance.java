@@ -142,8 +142,11 @@ enum Circumstance
             STARTED_TOGETHER.apply(workload, target);
             workload.awaitAcknowledged(2);
             final Service owner = workload.owner();
+            final long killedNs = System.nanoTime();
             owner.kill();
             workload.awaitAcknowledged(1); // This needs the coordinators.
+            // The longest pause of the whole case is usually the start of all the JVMs.
+            System.out.println(this + ": the failover paused appends for " + workload.longestPauseMs(killedNs) + " ms");
             owner.start();
             workload.host.heal();
         }

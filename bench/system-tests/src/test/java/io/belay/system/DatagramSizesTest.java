@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The default datagram sizes on networks with a real MTU. */
 @Tag("slow")
@@ -86,7 +88,7 @@ class DatagramSizesTest
             .with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "30s")
             .with(CoordinatorConfig.MEMBERS, (nodesCoordinate ? "alpha@alpha:9100,beta@beta:9100," : "") + "gamma@gamma:9100")
             .with("belay.node.alpha.clients", "alpha:20125").with("belay.node.alpha.kv", "alpha:20130")
-            .with("belay.node.beta.clients", "beta:20125")
+            .with("aeron.mtu.length", "8192") // The upgrade guide offers this, so no link of Belay may depend on it.
             .with("belay.node.alpha.files", "alpha:20128").with("belay.files.market", "files");
         final Service servers = addEveryLink(ALPHA, "belay.node", ALPHA, "belay.dir", services.filesOf(ALPHA).toString());
         final Service clients = addEveryLink(GAMMA, "belay.files.from", "alpha:40500", "belay.files.dir", "files",
@@ -117,7 +119,7 @@ class DatagramSizesTest
 
         cluster.network().heal();
         cluster.network().hosts().forEach((host) -> host.dropPacketsAtRandom(1));
-        assertEquals(20_000, appendDurably(20_000, 256));
+        assertEquals(1_000, appendDurably(1_000, 2_000));
         assertNotEquals(0, cluster.network().host(BETA).droppedPackets());
         assertNoFragments(); // So the memory for reassembly cannot fill up, however long the loss lasts.
 
@@ -153,14 +155,43 @@ class DatagramSizesTest
         startPair();
         awaitMessage(alpha, DROPS);
 
-        assertEquals(0, appendDurably(1, 2_000));
-        awaitMessage(alpha, "standby beta is lost because " + DROPS);
+        assertLargeAppendStalls(alpha, "standby beta is lost because " + DROPS);
         assertFalse(alpha.messages().toString().contains("unresponsive"), alpha.messages()::toString);
 
         cluster.network().heal();
         awaitMessage(alpha, "WARNING this machine sent IP fragments");
         final String report = doctor().out();
         assertTrue(report.contains("this machine sent IP fragments") && !report.contains(DROPS), report);
+    }
+
+    /** The router's ICMP message also fails one call on each connected socket, which must not break the link. */
+    @ParameterizedTest
+    @EnumSource
+    @Tag("soak")
+    void shouldReportARouterWithASmallerMtu(final Network.Family family) throws IOException
+    {
+        create(family, false, ALPHA, BETA, GAMMA);
+        cluster.with(CoordinatorConfig.MEMBERS, "beta@beta:9100");
+        final Host router = cluster.network().host(GAMMA);
+        final String destination = cluster.network().host(BETA).address();
+        router.run("""
+            echo 1 | tee /proc/sys/net/ipv?/conf/all/forwarding
+            ip route add $1 dev eth0 mtu lock 1300
+            """, destination);
+        cluster.network().host(ALPHA).run("""
+            echo 0 | tee /proc/sys/net/ipv?/conf/*/accept_redirects
+            ip route add $1 via $2
+            """, destination, router.address());
+        final Service alpha = services.addNode(ALPHA, ALPHA);
+        services.addNode(BETA, BETA, CoordinatorConfig.MEMBER, BETA);
+        startPair();
+
+        awaitMessage(alpha, "WARNING this machine sent IP fragments");
+        assertEquals(1, appendDurably(1, 2_000));
+        cluster.network().host(ALPHA).run("ip -4 route flush cache; ip -6 route flush cache");
+        final String report = doctor().out();
+        assertTrue(report.contains("this machine sent IP fragments") && !report.contains("the test needs a response"), report);
+        assertTrue(report.contains("coordinator beta") && !report.contains("small datagrams"), report);
     }
 
     private CommandRun doctor()
@@ -173,9 +204,8 @@ class DatagramSizesTest
         services.await("the path was not tested", () -> 0 == status().value(NodeField.PATHS_UNTESTED));
         assertEquals(0, status().value(NodeField.PATHS_DROPPING_LARGE));
         cluster.network().host(BETA).dropPacketsLongerThan(1400);
-        assertEquals(0, appendDurably(1, 2_000));
 
-        awaitMessage(alpha, DROPS);
+        assertLargeAppendStalls(alpha, DROPS);
         assertEquals(1, status().value(NodeField.PATHS_DROPPING_LARGE));
         final CommandRun doctor = doctor();
         Commands.expect(1, DROPS, doctor);
@@ -256,8 +286,19 @@ class DatagramSizesTest
             () -> service.messages().stream().anyMatch((line) -> line.contains(text)));
     }
 
-    /** Appends at the owner, and returns how many frames became durable at W=2. */
+    /** Does not wait for the outcome, which would be the client's timeout. */
+    private void assertLargeAppendStalls(final Service alpha, final String message)
+    {
+        assertEquals(0, append(1, 2_000, (client) -> alpha.messages().stream().anyMatch((line) -> line.contains(message))));
+    }
+
     private int appendDurably(final int count, final int length)
+    {
+        return append(count, length, (client) -> 0 == client.inFlight());
+    }
+
+    /** Appends at the owner, and returns how many frames were durable at W=2 when the condition held. */
+    private int append(final int count, final int length, final Predicate<BelayClient> isDone)
     {
         final AtomicInteger durable = new AtomicInteger();
         try (BelayClient client = BelayClient.connect(new BelayClient.Context()
@@ -272,7 +313,7 @@ class DatagramSizesTest
                 Await.until("an append", () -> client.poll() >= 0 && Market.TRY_LATER != market.append(frame, 0, length));
             }
 
-            Await.until("all outcomes", () -> client.poll() >= 0 && 0 == client.inFlight());
+            Await.until("the effect of the appends", () -> client.poll() >= 0 && isDone.test(client), () -> services);
         }
 
         return durable.get();
