@@ -145,6 +145,24 @@ class OfflineRepairTest
     }
 
     @Test
+    void shouldRestoreAMissingRetentionMarkerOnlyIfRetentionIsKnownToHaveDeletedFiles() throws IOException
+    {
+        rig.restart(rig.config.withRetention(1200 << 10, 0));
+        rig.seal();
+        rig.run();
+        rig.close();
+        Files.delete(rig.config.directory().resolve("retained-from"));
+        final Path proof = rig.config.directory().resolve("retention-used");
+        Files.move(proof, directory.resolve("saved"));
+        assertRepair(0, 1);
+        assertCannotStart();
+
+        Files.move(directory.resolve("saved"), proof);
+        assertRepair(1, 0);
+        assertStarts();
+    }
+
+    @Test
     void shouldResumeRetentionAfterItsMarkerAndTheOldestSummaryWereCorrupt() throws IOException
     {
         final JournalConfig limited = rig.config.withRetention(1200 << 10, 0);

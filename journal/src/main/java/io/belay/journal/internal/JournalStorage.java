@@ -1,8 +1,10 @@
 package io.belay.journal.internal;
 
 import java.io.IOException;
+import java.nio.file.Path;
 
 import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.disk.Disk;
 
 /**
@@ -13,6 +15,19 @@ import io.belay.journal.disk.Disk;
  */
 record JournalStorage(JournalPaths paths, long journalId, Disk disk, int directBytes, long reserveBytes)
 {
+    /** Returns the file that shows that retention has deleted files, even if the retention marker is lost. */
+    Path retentionUsed()
+    {
+        return paths.directory().resolve("retention-used");
+    }
+
+    boolean wasRetentionUsed() throws IOException
+    {
+        final MarkerFile marker = MarkerFile.read(retentionUsed());
+
+        return null != marker && marker.first() == journalId;
+    }
+
     void requireFreeSpace(final long bytes) throws IOException
     {
         if (disk.usableBytes(paths.directory()) - reserveBytes < bytes)

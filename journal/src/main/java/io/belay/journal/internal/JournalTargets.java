@@ -53,6 +53,14 @@ final class JournalTargets
         return List.of(new MarkerTarget(true), new MarkerTarget(false));
     }
 
+    void recordUseOfRetention() throws IOException
+    {
+        if (catalog.firstSequence() > 1 && !storage.wasRetentionUsed())
+        {
+            new MarkerFile(storage.journalId(), 0).write(storage.retentionUsed(), storage.disk());
+        }
+    }
+
     /** Starts the repair of the files that were found damaged before they were sealed. */
     void repairNewlySealed(final long nowMs)
     {

@@ -90,14 +90,15 @@ public final class OfflineRepair
         }
     }
 
-    /** A corrupt marker still shows that retention has deleted files. A missing one does not. */
+    /** A corrupt marker still shows that retention has deleted files. A missing one needs other evidence. */
     private void repairRetentionMarker() throws IOException
     {
         final Path marker = paths.directory().resolve(JournalPaths.RETAINED_FROM);
-        if (Files.exists(marker) && null == MarkerFile.read(marker) && !cycles.isEmpty())
+        final boolean exists = Files.exists(marker);
+        if ((exists || storage.wasRetentionUsed()) && null == MarkerFile.read(marker) && !cycles.isEmpty())
         {
             new RetentionMarker(cycles.get(0).firstSequence(), storage.journalId()).write(paths, storage.disk());
-            onRepaired(marker + " is corrupt");
+            onRepaired(marker + (exists ? " is corrupt" : " is missing"));
         }
     }
 

@@ -181,6 +181,7 @@ public final class Scrubber implements Agent
             }
 
             coldTier.poll(repairs.pending(), nowMs);
+            journalTargets.recordUseOfRetention();
             problem = null;
         }
         catch (final IOException | RuntimeException ex)
