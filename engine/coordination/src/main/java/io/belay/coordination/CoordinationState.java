@@ -38,6 +38,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class CoordinationState
 {
+    /** A snapshot holds no more. A further market is never recorded, so it gets no permit. */
+    private static final int MARKETS_MAX = GroupStateEncoder.RightsEncoder.countMaxValue();
+
     private final int memberCount;
     private final Map<Long, DegradedPermit> permits = new TreeMap<>();
     private final FileManifest files = new FileManifest();
@@ -143,7 +146,8 @@ public final class CoordinationState
             final DegradedPermit next = Wish.TAKE == request.wish() ?
                 permit.acquire(replicaSet, journalId, request.nodeId(), request.newestEpoch(), commandPosition, timeMs) :
                 permit.release(replicaSet, journalId, commandPosition, timeMs);
-            if (next.version() != permit.version())
+            final boolean hasSpace = permits.size() < MARKETS_MAX || permits.containsKey(marketId);
+            if (hasSpace && next.version() != permit.version())
             {
                 permit = next;
                 permits.put(marketId, next);

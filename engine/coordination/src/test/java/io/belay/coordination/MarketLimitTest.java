@@ -14,12 +14,12 @@ class MarketLimitTest
     private static final long EPOCH = 1L << 16 | 1;
 
     @Test
-    void shouldRestoreASnapshotWithTheMostMarkets()
+    void shouldRecordNoMoreMarketsThanASnapshotHolds()
     {
         final CoordinationState state = new CoordinationState(1);
         final ExpandableArrayBuffer command = new ExpandableArrayBuffer();
         final ExpandableArrayBuffer output = new ExpandableArrayBuffer();
-        for (int id = 1; id <= MARKETS_MAX; id++)
+        for (int id = 1; id <= MARKETS_MAX + 1; id++)
         {
             final int length = new RightRequestEncoder().wrapAndApplyHeader(command, 0, new MessageHeaderEncoder())
                 .version(DegradedPermit.unknown("M" + id).version())
