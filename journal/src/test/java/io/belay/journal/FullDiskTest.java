@@ -117,11 +117,7 @@ class FullDiskTest
                     Files.write(ballast, new byte[4096], StandardOpenOption.APPEND);
                 }
 
-                while (0 < journal.housekeeping().doWork())
-                {
-                    assertNull(journal.failure());
-                }
-
+                finishHousekeeping(journal);
                 assertNull(journal.failure());
                 assertNull(journal.cycles().get(0).summary());
                 assertEquals(last, Journals.readAll(journal.newReader(1)));
@@ -131,11 +127,7 @@ class FullDiskTest
                 Journals.append(journal, frames, 100, 800);
                 journal.sync();
                 assertEquals(last + 100, Journals.readAll(journal.newReader(1)));
-                while (0 < journal.housekeeping().doWork())
-                {
-                    assertNull(journal.failure());
-                }
-
+                finishHousekeeping(journal);
                 assertNotNull(journal.cycles().get(0).summary());
             }
 
@@ -144,6 +136,47 @@ class FullDiskTest
         finally
         {
             assertTrue(run("umount", "-l", mount.toString()));
+        }
+    }
+
+    /** As in prometheus/prometheus#10890: a deletion needs free space, here for the retention marker. */
+    @Test
+    void shouldDeleteExpiredFilesFromACompletelyFullFileSystem() throws Exception
+    {
+        final Path mount = Files.createDirectory(directory.resolve("mount"));
+        assumeTrue(
+            run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", mount.toString()),
+            "a file system can only be mounted by root");
+        try (ChronicleJournal journal = open(journals.small(mount.resolve("journal")).withRetention(1, 0), new KernelDisk());
+            EntryHolder reader = journal.newHolder("reader"))
+        {
+            reader.holdFrom(1);
+            Journals.append(journal, frames, 3000, 800);
+            journal.sync();
+            finishHousekeeping(journal);
+            for (int round = 0; round < 2; round++)
+            {
+                final long secondFile = journal.cycles().get(1).firstSequence();
+                Files.write(mount.resolve("ballast-" + round), new byte[(int)mount.toFile().getUsableSpace()]);
+
+                reader.holdFrom(secondFile);
+                finishHousekeeping(journal);
+
+                assertNull(journal.housekeeping().retentionError());
+                assertEquals(secondFile, journal.cycles().get(0).firstSequence());
+            }
+        }
+        finally
+        {
+            assertTrue(run("umount", "-l", mount.toString()));
+        }
+    }
+
+    private static void finishHousekeeping(final ChronicleJournal journal)
+    {
+        while (0 < journal.housekeeping().doWork())
+        {
+            assertNull(journal.failure());
         }
     }
 

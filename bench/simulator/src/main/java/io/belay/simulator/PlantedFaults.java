@@ -507,7 +507,7 @@ final class PlantedFaults
         fault("delete-before-the-mark-is-forced",
             "S1: files deleted by retention can be distinguished from lost files", Mix.FILES, 10,
             edit("Retention",
-                "        new RetentionMarker(cycles.get(1).firstSequence(), journalId).write(paths, disk);\n",
+                "        write(new RetentionMarker(cycles.get(1).firstSequence(), journalId));\n",
                 ""),
             edit("Retention",
                 "        disk.fsyncDirectory(pendingDeletion.path().getParent());\n",

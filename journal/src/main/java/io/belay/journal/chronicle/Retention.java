@@ -33,6 +33,7 @@ public final class Retention
     private final SealedAges ages; // Null if there is no age limit.
     private final RollSchedule rolls;
     private final CycleSizes sizes;
+    private final RetentionReserve reserve;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
     private Cycle pendingDeletion;
@@ -52,6 +53,7 @@ public final class Retention
         this.bytesMax = config.retentionBytes();
         this.disk = disk;
         sizes = new CycleSizes(config);
+        reserve = new RetentionReserve(paths.directory());
         final long ageMaxMs = config.retentionAgeMs();
         ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
         rolls = new RollSchedule(clock.monotonic(), ageMaxMs);
@@ -118,6 +120,7 @@ public final class Retention
         disk.fsyncDirectory(pendingDeletion.path().getParent());
         final CycleSummary summary = pendingDeletion.summary();
         sizes.forget(pendingDeletion);
+        reserve.onFileDeleted();
         pendingDeletion = null;
 
         return summary;
@@ -140,6 +143,11 @@ public final class Retention
     private boolean beginDeletion() throws IOException
     {
         final List<Cycle> cycles = catalog.all();
+        if (cycles.size() > 1 && (0 != bytesMax || null != ages))
+        {
+            reserve.renew();
+        }
+
         final long tooOldUpTo = null == ages || cycles.size() < 2 ? 0 : ages.tooOldUpTo(cycles);
         final long dueBytes = dueBytes(cycles, tooOldUpTo);
         if (null != ages)
@@ -154,11 +162,28 @@ public final class Retention
             return false;
         }
 
-        new RetentionMarker(cycles.get(1).firstSequence(), journalId).write(paths, disk);
+        write(new RetentionMarker(cycles.get(1).firstSequence(), journalId));
         catalog.removeFirst();
         pendingDeletion = oldest;
 
         return true;
+    }
+
+    private void write(final RetentionMarker marker) throws IOException
+    {
+        try
+        {
+            marker.write(paths, disk);
+        }
+        catch (final IOException ex)
+        {
+            if (disk.usableBytes(paths.directory()) >= RetentionReserve.BYTES || !reserve.release())
+            {
+                throw ex;
+            }
+
+            marker.write(paths, disk);
+        }
     }
 
     private boolean isRetainedByHolder(final long sequence, final long dueBytes)
