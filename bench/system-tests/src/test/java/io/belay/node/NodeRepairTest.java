@@ -130,7 +130,14 @@ class NodeRepairTest
         awaitRepairs(ALPHA, 1);
         awaitRepairs(BETA, 1);
         assertJournalsEqual();
-        read(ETH, ETH_FRAME_COUNT);
+        final JournalContent alpha = JournalContent.of(cluster.directoryOf(ALPHA));
+        final JournalContent beta = JournalContent.of(cluster.directoryOf(BETA));
+        for (final String market : cluster.markets())
+        {
+            assertEquals(alpha.entriesToLastFrame(market), beta.entriesToLastFrame(market));
+            assertEquals(1, alpha.frames(market).get(0).txid());
+        }
+
         assertEquals(epoch, cluster.alpha().market(BTC).epoch());
         Await.until("the event is logged", () -> belay("events", cluster.directoryOf(BETA)).out().contains("has been repaired"));
 
@@ -170,7 +177,7 @@ class NodeRepairTest
         cluster.market(BTC).append(ALPHA, 1, 8);
         cluster.alpha().crash();
         cluster.beta().crash();
-        Files.delete(snapshot(ALPHA));
+        IoUtil.delete(cluster.directoryOf(ALPHA).resolve("snapshots").toFile(), false);
 
         cluster.start(ALPHA);
         awaitOutput("status", "task repair BLOCKED: snapshot");
@@ -340,6 +347,7 @@ class NodeRepairTest
             final List<JournalContent.Item> first = alpha.entriesToLastFrame(market);
             final List<JournalContent.Item> second = beta.entriesToLastFrame(market);
             final int count = Math.min(first.size(), second.size());
+            assertTrue(count > 0);
             assertEquals(first.subList(first.size() - count, first.size()), second.subList(second.size() - count, second.size()));
             assertEquals(alpha.frames(market), beta.frames(market));
         }

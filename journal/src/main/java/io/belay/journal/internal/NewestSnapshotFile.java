@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.snapshot.SnapshotName;
 import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
@@ -15,7 +16,7 @@ import org.agrona.ErrorHandler;
  * otherwise seem to have none, and retention would delete the frames after it. The record is not fsynced: an outdated or invalid
  * one only leaves such a loss undetected.
  */
-public record NewestSnapshotFile(Path snapshotsDirectory, ErrorHandler errorHandler)
+public record NewestSnapshotFile(Path journalDirectory, Path snapshotsDirectory, ErrorHandler errorHandler)
 {
     /** Records a market's newest snapshot, which is null if it has none. */
     public void write(final long marketId, final StoredSnapshot newest)
@@ -28,6 +29,7 @@ public record NewestSnapshotFile(Path snapshotsDirectory, ErrorHandler errorHand
             }
             else
             {
+                Files.createDirectories(path(marketId).getParent());
                 Files.writeString(path(marketId), SnapshotName.stored(newest.txid(), newest.generation()));
             }
         }
@@ -41,15 +43,19 @@ public record NewestSnapshotFile(Path snapshotsDirectory, ErrorHandler errorHand
     public void detectLoss(final long marketId)
     {
         final Path path = path(marketId);
+        final Path directory = snapshotsDirectory.resolve(MarketId.toHex(marketId));
         try
         {
             final String name = Files.exists(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "";
-            if (SnapshotName.generation(name) > 0 && Files.notExists(path.resolveSibling(name)))
+            if (SnapshotName.generation(name) > 0 && Files.notExists(directory.resolve(name)))
             {
-                final Path damaged = path.resolveSibling(name.replace(SnapshotName.STORED_SUFFIX, SnapshotName.DAMAGED_SUFFIX));
+                final Path damaged = directory.resolve(name.replace(SnapshotName.STORED_SUFFIX, SnapshotName.DAMAGED_SUFFIX));
                 final String superseded = name.replace(SnapshotName.STORED_SUFFIX, SnapshotName.SUPERSEDED_SUFFIX);
-                if (Files.notExists(damaged) && Files.notExists(path.resolveSibling(superseded)))
+                if (Files.notExists(damaged) && Files.notExists(directory.resolve(superseded)))
                 {
+                    final KernelDisk disk = new KernelDisk();
+                    disk.createDirectory(snapshotsDirectory);
+                    disk.createDirectory(directory);
                     Files.createFile(damaged);
                 }
             }
@@ -67,6 +73,6 @@ public record NewestSnapshotFile(Path snapshotsDirectory, ErrorHandler errorHand
 
     private Path path(final long marketId)
     {
-        return snapshotsDirectory.resolve(MarketId.toHex(marketId)).resolve("newest");
+        return journalDirectory.resolve("newest-snapshots").resolve(MarketId.toHex(marketId));
     }
 }

@@ -18,7 +18,6 @@ import io.belay.journal.SnapshotHeadCodec;
  *   0000000000000001042-000007.damaged      the same after it was found corrupt; empty if it was missing
  *   (digest)-(header)-(total).part          partial transfer: the header's SHA-256 in hex, header length, total length
  *   000008.tmp                              snapshot that an application is still writing
- *   newest                                  the name of the newest snapshot, which a node records to detect its loss
  * </pre>
  */
 public final class SnapshotName

@@ -160,7 +160,7 @@ public final class NodeWiring implements AutoCloseable
             errors);
         ownerLiveness = new OwnerLivenessMonitor(replication.journal()::heartbeatCount, replication.owner()::hasAnnouncedStop,
             journalSecond, config.replicaTimeoutNs(), errors);
-        newestSnapshots = new NewestSnapshotFile(config.snapshots().directory(), errors);
+        newestSnapshots = new NewestSnapshotFile(config.journal().directory(), config.snapshots().directory(), errors);
         roles.stream().map((role) -> role.effective().name()).filter((market) -> !config.plainStreams().contains(market))
             .forEach((market) -> newestSnapshots.detectLoss(MarketId.of(market)));
         snapshots = FileSnapshotStore.open(config.snapshots(), errors);
