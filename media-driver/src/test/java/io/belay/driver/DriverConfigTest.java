@@ -83,7 +83,7 @@ class DriverConfigTest
         final DriverConfig files = profile.withFile(first.toString()).withFile(second.toString());
         final DriverConfig all = files.withSystemProperties(system);
 
-        assertEquals(new DriverSetting(MTU, "1408", "profile dev"), profile.setting(MTU));
+        assertEquals(new DriverSetting(MTU, "8192", "profile dev"), profile.setting(MTU));
         assertEquals(new DriverSetting(MTU, "2048", "file " + second), files.setting(MTU));
         assertEquals(new DriverSetting(MTU, "4096", "-D"), all.setting(MTU));
         assertEquals("file " + first, all.setting("aeron.socket.so_sndbuf").origin());

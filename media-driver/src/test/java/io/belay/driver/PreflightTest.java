@@ -165,8 +165,8 @@ class PreflightTest
             DriverConfig.of(DriverProfile.DEV).with("aeron.rcv.initial.window.length", "3m", "-D");
         assertTrue(only(check(window, Machines.ample())).what().contains("aeron.socket.so_rcvbuf=2097152"));
 
-        final DriverConfig datagram = DriverConfig.of(DriverProfile.DEV).with("aeron.socket.so_sndbuf", "1k", "-D");
-        assertTrue(only(check(datagram, Machines.ample())).what().contains("aeron.mtu.length=1408"));
+        final DriverConfig datagram = DriverConfig.of(DriverProfile.DEV).with("aeron.socket.so_sndbuf", "4k", "-D");
+        assertTrue(only(check(datagram, Machines.ample())).what().contains("aeron.mtu.length=8192"));
     }
 
     @Test

@@ -88,7 +88,6 @@ class DatagramSizesTest
             .with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "30s")
             .with(CoordinatorConfig.MEMBERS, (nodesCoordinate ? "alpha@alpha:9100,beta@beta:9100," : "") + "gamma@gamma:9100")
             .with("belay.node.alpha.clients", "alpha:20125").with("belay.node.alpha.kv", "alpha:20130")
-            .with("aeron.mtu.length", "8192") // The upgrade guide offers this, so no link of Belay may depend on it.
             .with("belay.node.alpha.files", "alpha:20128").with("belay.files.market", "files");
         final Service servers = addEveryLink(ALPHA, "belay.node", ALPHA, "belay.dir", services.filesOf(ALPHA).toString());
         final Service clients = addEveryLink(GAMMA, "belay.files.from", "alpha:40500", "belay.files.dir", "files",

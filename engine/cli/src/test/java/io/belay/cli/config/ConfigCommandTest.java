@@ -119,7 +119,7 @@ class ConfigCommandTest
     {
         assertEquals(List.of(), differences(0,
             "belay.node=alpha belay.dir=/a aeron.dir=/x belay.link.secret.file=/s belay.link=sealed belay.disk.timeout=2000ms " +
-                "belay.coordination.members=a@h:1,b@h:11,c@h:21 belay.coordination.member=a aeron.term.buffer.length=16384k",
+                "belay.coordination.members=a@h:1,b@h:11,c@h:21 belay.coordination.member=a aeron.mtu.length=8k",
             "belay.node=beta belay.dir=/b belay.link.secret.file=/t belay.link=SEALED belay.markets=B,A " +
                 "belay.coordination.members=c@h:21,b@h:11,a@h:1 belay.frame.length.max=1024k belay.market.owner=beta " +
                 "belay.market.A.owner=alpha belay.market.B.owner=alpha belay.threading=dedicated"));
@@ -192,7 +192,7 @@ class ConfigCommandTest
         "belay.market.failover.after|in effect 0s (default) for A in effect 1s (FILE) for B",
         "belay.market.C.owner|in effect nothing: 'C' is not in the configuration",
         "belay.kv.risk.size|default 1g machines must all use the same value in effect 1g (default)",
-        "aeron.mtu.length|default 1408 in Aeron in effect 1408 (profile frugal)",
+        "aeron.mtu.length|default 1408 in Aeron in effect 8192 (profile frugal)",
         "aeron.timer.interval|in effect the default"})
     void shouldExplainAKeyWithItsValueAndOrigin(final String key, final String words) throws IOException
     {
