@@ -36,7 +36,7 @@ public final class Coordinator implements AutoCloseable
     private final ErrorHandler errorHandler;
     private final Runnable onTerminated;
     private final Supplier<EpochClock> clocks;
-    private final RejoinWatchdog watchdog = new RejoinWatchdog(this::restart, SystemNanoClock.INSTANCE);
+    private final RejoinWatchdog watchdog = new RejoinWatchdog(this::onJoinTimeout, SystemNanoClock.INSTANCE);
     private CoordinatorLog.Listener listener;
     private CoordinatorIncarnation incarnation;
     private volatile boolean isClosing;
@@ -110,6 +110,13 @@ public final class Coordinator implements AutoCloseable
             lockedDirectory.close();
             throw ex;
         }
+    }
+
+    private void onJoinTimeout()
+    {
+        System.err.println("belay: WARNING coordinator " + self.name() + " has not completed its election in time, and " +
+            "restarts. If this repeats, check its disk and its network.");
+        restart();
     }
 
     /** Checks the ports in advance, because a coordinator whose driver cannot bind them would fail silently. */

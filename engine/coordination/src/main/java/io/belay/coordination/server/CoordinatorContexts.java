@@ -45,7 +45,7 @@ final class CoordinatorContexts
      */
     private static final int TERM_BYTES = 512 << 10;
     private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long ELECTION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(150);
+    static final long ELECTION_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long ELECTION_STATUS_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long CANVASS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long PEER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);

@@ -17,6 +17,7 @@ import io.aeron.Counter;
 import io.aeron.archive.Archive;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.NodeStateFile;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
@@ -97,6 +98,7 @@ final class CoordinatorIncarnation implements AutoCloseable
         final BooleanSupplier isCancelled)
     {
         final long startNs = System.nanoTime();
+        final boolean knowsItsVote = Files.exists(directory.cluster().resolve(NodeStateFile.FILENAME));
         final Path aeronDirectory = Coordinator.aeronDirectory(self.name(), directory.path());
         final CoordinatorContexts contexts =
             new CoordinatorContexts(members, self, directory, aeronDirectory.toString(), clock, this::newIdleStrategy, threads,
@@ -109,9 +111,11 @@ final class CoordinatorIncarnation implements AutoCloseable
         final Archive archive = closeOnShutdown(Archive.launch(contexts.archive()));
         new CoordinatorRejoin(members, self, directory, contexts, aeron)
             .prepare(CoordinatorContexts.HEARTBEAT_TIMEOUT_NS, isCancelled);
-        // Wait for one leader timeout before voting. A leader's lease may depend on the previous incarnation, and after a disk
-        // loss this coordinator has no record of a vote that it may just have cast.
-        LockSupport.parkNanos(startNs + CoordinatorContexts.HEARTBEAT_TIMEOUT_NS - System.nanoTime());
+        // Wait for one leader timeout before voting, because a leader's lease may depend on the previous incarnation. After a
+        // disk loss, also outlast the longest ballot: this coordinator has no record of a vote that it may just have cast.
+        LockSupport.parkNanos(Math.max(
+            startNs + CoordinatorContexts.HEARTBEAT_TIMEOUT_NS - System.nanoTime(),
+            knowsItsVote ? 0 : ElectionBackoff.openBallotNs()));
         final ConsensusModule.Context module = contexts.consensusModule(this::terminate);
         final ElectionBackoff backoff = new ElectionBackoff(module);
         closeOnShutdown(ConsensusModule.launch(module));

@@ -1,5 +1,6 @@
 package io.belay.coordination.server;
 
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.ConsensusModule;
@@ -35,6 +36,16 @@ final class ElectionBackoff
         heartbeatTimeoutNs = module.leaderHeartbeatTimeoutNs();
         module.clusterTimeConsumerSupplier(
             (context) -> (nowMs) -> update(ElectionState.get(context.electionStateCounter()), nowMs));
+    }
+
+    /**
+     * Returns how long a ballot may still be open in which an earlier process of this coordinator has voted. That process ended
+     * before this one started.
+     */
+    static long openBallotNs()
+    {
+        return FACTOR_MAX * CoordinatorContexts.ELECTION_TIMEOUT_NS -
+            TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
     }
 
     /** Called on the consensus module's thread after each duty cycle. */
