@@ -11,6 +11,7 @@ import io.belay.cli.journal.diff.Divergence;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Output;
 import io.belay.cli.journal.output.Progress;
+import io.belay.journal.Cycle;
 import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.tools.CommandException;
@@ -96,31 +97,46 @@ public final class DiffCommand extends JournalCommand
                 "position, a txid or a time");
         }
 
+        final List<JournalFiles> journals = List.of(files, others);
+        final int[] skippedCounts = new int[journals.size()];
         for (int retry = 0; retry < RETRIES_MAX; retry++)
         {
+            final List<List<Cycle>> listed = journals.stream().map((journal) -> List.copyOf(journal.cycles())).toList();
             try
             {
-                return compare(List.of(files, others), filter, retry, output, notes);
+                return compare(journals, filter, skippedCounts, output, notes);
             }
             catch (final EntryRetiredException ex)
             {
-                note(notes, "retention deleted files during the comparison; starting again without the oldest files");
-                files.refresh();
-                others.refresh();
+                for (int i = 0; i < journals.size(); i++)
+                {
+                    skippedCounts[i] = countExpiringFiles(journals.get(i), listed.get(i), skippedCounts[i]);
+                }
+
+                note(notes, "retention deleted files during the comparison; starting again without the oldest " +
+                    skippedCounts[0] + " remaining files of A and " + skippedCounts[1] + " of B");
             }
         }
 
-        return compare(List.of(files, others), filter, RETRIES_MAX, output, notes);
+        return compare(journals, filter, skippedCounts, output, notes);
     }
 
-    /** Each retry leaves out more files, up to half of them, so that retention does not overtake it again. */
+    /** Lists a journal again, and estimates how many files retention will delete during the next attempt; at most half. */
+    private static int countExpiringFiles(final JournalFiles journal, final List<Cycle> listed, final int lastEstimate)
+        throws IOException
+    {
+        journal.refresh();
+        final long deletedCount = listed.stream().filter((cycle) -> cycle.firstSequence() < journal.firstSequence()).count();
+
+        return (int)Math.min(journal.cycles().size() / 2, lastEstimate + deletedCount);
+    }
+
     private int compare(
-        final List<JournalFiles> journals, final EntryFilter filter, final int retry, final Output output,
+        final List<JournalFiles> journals, final EntryFilter filter, final int[] skippedCounts, final Output output,
         final PrintWriter notes) throws IOException
     {
-        final double skippedShare = 0.5 * retry / RETRIES_MAX;
-        final DiffSide a = DiffSide.open("A", journals.get(0), filter, skippedShare);
-        final DiffSide b = DiffSide.open("B", journals.get(1), filter, skippedShare);
+        final DiffSide a = DiffSide.open("A", journals.get(0), filter, skippedCounts[0]);
+        final DiffSide b = DiffSide.open("B", journals.get(1), filter, skippedCounts[1]);
         read(a, b, notes);
 
         final Diff diff = new Diff(a, b, filter, onlyCommon);

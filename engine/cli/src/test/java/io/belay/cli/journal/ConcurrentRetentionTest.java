@@ -102,7 +102,7 @@ class ConcurrentRetentionTest
     void shouldCompareAgainWhatRemains() throws Exception
     {
         assertEquals(0, runOnOldListing(new DiffCommand(), directory.toString(), "--common"), err::toString);
-        assertTrue(err.toString().contains("starting again"), err::toString);
+        assertTrue(err.toString().matches("(?s).*starting again without the oldest .* and 0 of B.*"), err::toString);
     }
 
     @Test

@@ -44,15 +44,15 @@ public final class DiffSide
      * @param name   the journal's label in the output.
      * @param files  the journal's files.
      * @param filter selects the entries to compare.
-     * @param skippedShare the share of the files to leave out, oldest first; less than 1.
+     * @param skippedCount the number of files to leave out, oldest first; fewer than all.
      * @return the opened journal.
      * @throws IOException if the journal cannot be read.
      */
-    public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter, final double skippedShare)
+    public static DiffSide open(final String name, final JournalFiles files, final EntryFilter filter, final int skippedCount)
         throws IOException
     {
         final List<Cycle> cycles = files.cycles();
-        final long first = cycles.isEmpty() ? 1 : cycles.get((int)(skippedShare * cycles.size())).firstSequence();
+        final long first = cycles.isEmpty() ? 1 : cycles.get(skippedCount).firstSequence();
         final DiffSide side = new DiffSide(name, files, filter, SupersededEntries.find(files, first));
         side.firstSequence = first;
 
