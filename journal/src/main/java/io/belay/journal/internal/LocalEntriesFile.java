@@ -83,6 +83,11 @@ final class LocalEntriesFile
     LocalEntries update() throws IOException
     {
         final boolean isCurrent = isCurrent();
+        if (!isCurrent)
+        {
+            requireFreeSpace(); // Fails before the whole cycle file is read.
+        }
+
         try (IntactRecords records = isCurrent ?
             IntactRecords.ofCopy(storage, cycle, lastSequence) : IntactRecords.withCopy(storage, cycle, lastSequence))
         {
@@ -155,10 +160,15 @@ final class LocalEntriesFile
         return envelope;
     }
 
+    /** A forced promotion can supersede much of a journal. All copies together take at most half of the free space. */
+    private void requireFreeSpace() throws IOException
+    {
+        storage.requireFreeSpace(2L * staged + list(storage).stream().mapToLong((file) -> file.toFile().length()).sum());
+    }
+
     private void flush(final Path temporary, final FileChannel channel) throws IOException
     {
-        // A forced promotion can supersede much of a journal. All copies together take at most half of the free space.
-        storage.requireFreeSpace(2L * staged + list(storage).stream().mapToLong((file) -> file.toFile().length()).sum());
+        requireFreeSpace();
         crc.update(stage.byteArray(), 0, staged);
         storage.disk().write(temporary, channel, ByteBuffer.wrap(stage.byteArray(), 0, staged), length);
         length += staged;

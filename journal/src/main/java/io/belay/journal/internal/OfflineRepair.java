@@ -98,7 +98,8 @@ public final class OfflineRepair
         if ((exists || storage.wasRetentionUsed()) && null == MarkerFile.read(marker) && !cycles.isEmpty())
         {
             new RetentionMarker(cycles.get(0).firstSequence(), storage.journalId()).write(paths, storage.disk());
-            onRepaired(marker + (exists ? " is corrupt" : " is missing"));
+            onRepaired(marker + (exists ? " is corrupt" : " is missing") + "; the sequences before " +
+                cycles.get(0).firstSequence() + " are assumed to have been deleted by retention");
         }
     }
 

@@ -60,6 +60,7 @@ public final class Scrubber implements Agent
     private volatile long backlogBytes;
     private ScrubSchedule.Task task;
     private boolean hasTask;
+    private boolean isPaused;
     private long refreshedMs;
     private long savedMs;
 
@@ -108,9 +109,10 @@ public final class Scrubber implements Agent
 
         repairs.doWork(nowMs);
         task = null == task ? schedule.next(nowMs) : task;
+        isPaused = null != task && pauseFile.exists();
         hasTask = null != task;
         final boolean mayRead = throttle.tryRead(durableSequence.getAsLong(), nowMs);
-        if (hasTask && mayRead && !pauseFile.exists() && !verifier.step(task.targets(), nowMs))
+        if (hasTask && mayRead && !isPaused && !verifier.step(task.targets(), nowMs))
         {
             task.onDone().run();
             task = null;
@@ -123,6 +125,12 @@ public final class Scrubber implements Agent
     public boolean hasWork()
     {
         return hasTask || !repairs.damagedCycles().isEmpty();
+    }
+
+    /** Returns whether {@link #PAUSE_FILE} keeps a file from being verified. Call it on the scrubber's thread. */
+    public boolean isPaused()
+    {
+        return isPaused;
     }
 
     private void checkSuspects(final long nowMs)

@@ -42,6 +42,7 @@ final class ScrubAgent implements Agent, ScrubListener
     private final LiveLogWriter live;
     private final Reporting reporting;
     private final Map<Path, Long> foundNsByFile = new HashMap<>();
+    private boolean hasLoggedPause;
 
     /** Where the findings go. */
     record Reporting(NodeErrors errors, NodeEventLog events, NodeGauges gauges, LongFunction<String> marketNames)
@@ -94,6 +95,12 @@ final class ScrubAgent implements Agent, ScrubListener
         }
 
         final int work = scrubber.doWork();
+        if (scrubber.isPaused() && !hasLoggedPause)
+        {
+            hasLoggedPause = true;
+            reporting.errors.note("scrubbing is paused until the journal's file " + Scrubber.PAUSE_FILE + " is removed");
+        }
+
         reporting.gauges.scrubber(scrubber);
 
         return work;
