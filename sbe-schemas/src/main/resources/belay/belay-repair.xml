@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Messages with which a node fetches entries from another node, in order to repair a damaged journal file. -->
+<!-- Messages that carry stored entries to a node that lacks them: for the repair of a journal file, and for catch-up. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.repair" id="10" version="0" semanticVersion="1.0"
                    description="Belay: journal repair" byteOrder="littleEndian">
@@ -24,6 +24,10 @@
       <validValue name="END">2</validValue>
     </enum>
   </types>
+  <!-- 0xA03F -->
+  <sbe:message name="EntryBundle" id="41023" description="Owner to replica: entries of a catch-up, of any markets; never stored">
+    <data name="entries" id="20" type="bytesEncoding" description="For each entry: its length as a uint16, and its bytes"/>
+  </sbe:message>
   <!-- 0xA0D8 -->
   <sbe:message name="RepairRequest" id="41176" description="Requests committed entries, and cancels the sender's previous request">
     <field name="session" id="1" type="uint64"/>

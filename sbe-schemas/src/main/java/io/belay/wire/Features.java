@@ -24,6 +24,8 @@ public final class Features
 
     /** RepairRequest and RepairResponse, between nodes. */
     public static final long REPAIR = 1L << 5;
+    /** EntryBundle, between owner and replica. */
+    public static final long ENTRY_BUNDLE = 1L << 6;
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;

@@ -1,12 +1,13 @@
 package io.belay.wire;
 
+import io.belay.sbe.repair.EntryBundleEncoder;
 import io.belay.sbe.repair.MessageHeaderEncoder;
 import io.belay.sbe.repair.RepairRequestEncoder;
 import io.belay.sbe.repair.RepairResponseEncoder;
 import io.belay.sbe.repair.RepairResponseKind;
 import org.agrona.MutableDirectBuffer;
 
-/** The messages of journal repair. */
+/** The messages of journal repair and catch-up. */
 final class RepairSamples
 {
     private final SampleMessages samples;
@@ -21,6 +22,8 @@ final class RepairSamples
     {
         samples.add("repair/RepairRequest", this::request);
         samples.add("repair/RepairResponse", this::response);
+        samples.add("repair/EntryBundle", (buffer) ->
+            new EntryBundleEncoder().wrapAndApplyHeader(buffer, 0, header).putEntries(new byte[]{1, 0, 3}, 0, 3).limit());
     }
 
     private int request(final MutableDirectBuffer buffer)

@@ -1,13 +1,16 @@
 package io.belay.simulator;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.ArrayList;
-import java.util.List;
 
 /** Expands batches into the entries that they encode, for the simulator's checks. */
 final class SimBatches
@@ -38,5 +41,20 @@ final class SimBatches
         }
 
         return frames;
+    }
+
+    static List<byte[]> entriesOfBundle(final byte[] message)
+    {
+        final List<byte[]> entries = new ArrayList<>();
+        final ByteBuffer bytes = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.position(Entry.HEADER_LENGTH + EntryBundleDecoder.entriesHeaderLength());
+        while (bytes.hasRemaining())
+        {
+            final byte[] entry = new byte[bytes.getChar()];
+            bytes.get(entry);
+            entries.add(entry);
+        }
+
+        return entries;
     }
 }

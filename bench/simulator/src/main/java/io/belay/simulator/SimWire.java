@@ -1,8 +1,13 @@
 package io.belay.simulator;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
 import io.belay.clock.Hlc;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
+import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.MarketOpenDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
@@ -14,10 +19,6 @@ import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Checks each message as a node sends it. Invariants: whatever is reported as durable or committed really is, and no frame is
@@ -63,6 +64,11 @@ final class SimWire
         {
             world.tally().batches += FrameBatch.TEMPLATE_ID == templateId ? 1 : 0;
             SimBatches.entriesOf(message).forEach((entry) -> onEntry(owner, new SimEntry(entry)));
+        }
+        else if (EntryBundleDecoder.TEMPLATE_ID == templateId)
+        {
+            world.tally().bundles++;
+            SimBatches.entriesOfBundle(message).forEach((entry) -> onEntry(owner, new SimEntry(entry)));
         }
         else if (MarketOpenDecoder.TEMPLATE_ID == templateId)
         {

@@ -26,6 +26,7 @@ final class Tally
     long simulatedNs;
     long durableAppends;
     long batches;
+    long bundles;
     long heldAppends;
     /** Early-acknowledged appends that were lost in a permitted way. */
     long heldAppendsLost;
@@ -55,6 +56,7 @@ final class Tally
         simulatedNs += other.simulatedNs;
         durableAppends += other.durableAppends;
         batches += other.batches;
+        bundles += other.bundles;
         heldAppends += other.heldAppends;
         heldAppendsLost += other.heldAppendsLost;
         leaseSamples += other.leaseSamples;
@@ -119,6 +121,7 @@ final class Tally
         rows.add(row("simulated hours", Math.round(simulatedNs / 3_600e9)));
         rows.add(row("acknowledged appends", durableAppends));
         rows.add(row("batches sent to replicas", batches));
+        rows.add(row("bundles sent in catch-ups", bundles));
         rows.add(row("early-acknowledged appends", heldAppends));
         rows.add(row("  lost in crashes before the fsync", heldAppendsLost));
         rows.add(row("valid read leases checked", leaseSamples));

@@ -103,6 +103,12 @@ class RandomWorldsTest
         }
     }
 
+    @Test
+    void shouldExerciseBundles()
+    {
+        assertTrue(LongStream.range(FIRST_SEED, FIRST_SEED + 20).anyMatch((seed) -> run(seed, Mix.TWO_WAY).tally().bundles > 0));
+    }
+
     private static Result run(final long seed, final Mix mix)
     {
         return FIRST_SEED == seed ? FIRST_RESULTS.computeIfAbsent(mix, (key) -> simulate(seed, mix)) : simulate(seed, mix);

@@ -24,6 +24,7 @@ public final class Pipe extends QueuedOutboundStream
     private final List<Receiver> receivers = new ArrayList<>();
     private int sourceId = nextSourceId++;
     private boolean blocked;
+    private boolean bulkBlocked;
     private boolean closed;
     private int messageLengthMax = 1 << 20;
 
@@ -194,6 +195,17 @@ public final class Pipe extends QueuedOutboundStream
         }
 
         return super.offer(buffer, offset, length);
+    }
+
+    public void blockBulk(final boolean isBlocked)
+    {
+        bulkBlocked = isBlocked;
+    }
+
+    @Override
+    public boolean offerBulk(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return !bulkBlocked && offer(buffer, offset, length);
     }
 
     @Override

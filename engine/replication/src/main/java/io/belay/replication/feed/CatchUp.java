@@ -147,6 +147,11 @@ public final class CatchUp
 
     int work()
     {
+        if (publisher.hasBufferedEntries())
+        {
+            return endCycle() ? 1 : 0; // Reading on would refill the buffer, and no market could finish on a busy link.
+        }
+
         if (items.isEmpty())
         {
             closeReader();
@@ -172,11 +177,24 @@ public final class CatchUp
             failAll(ex);
         }
 
-        findMissing();
+        endCycle();
+
+        return count;
+    }
+
+    /** Returns whether all entries that have been read are in the stream. Only then may live entries follow them. */
+    private boolean endCycle()
+    {
+        final boolean isFlushed = publisher.flush();
+        if (isFlushed)
+        {
+            findMissing();
+        }
+
         failed.forEach(this::reportFailure);
         failed.clear();
 
-        return count;
+        return isFlushed;
     }
 
     private void reportFailure(final Item item)
@@ -285,7 +303,7 @@ public final class CatchUp
         }
 
         item.nextPosition++;
-        if (item.isDone())
+        if (item.isDone() && publisher.flush())
         {
             finish(item);
         }

@@ -28,6 +28,7 @@ public final class WalPublisher
 {
     private final OwnerNode node;
     private final OutboundStream stream;
+    private final EntryBundler bundler;
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MarketOpenEncoder marketOpen = new MarketOpenEncoder();
@@ -37,11 +38,20 @@ public final class WalPublisher
     private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
     private final ReadLeaseRequestEncoder leaseRequest = new ReadLeaseRequestEncoder();
     private HeartbeatEncoder.MarketsEncoder heartbeatMarkets;
+    private boolean allowsBundles;
+    /** Whether the last session message or heartbeat was back pressured. New bundles would keep taking its room. */
+    private boolean isMessageWaiting;
 
     public WalPublisher(final OwnerNode node, final OutboundStream stream)
     {
         this.node = node;
         this.stream = stream;
+        bundler = new EntryBundler(stream);
+    }
+
+    void allowBundles(final boolean isAllowed)
+    {
+        allowsBundles = isAllowed;
     }
 
     /**
@@ -53,10 +63,35 @@ public final class WalPublisher
         return stream.messageLengthMax();
     }
 
-    /** Resends a stored entry, byte for byte, leaving room for live entries. */
+    /** Resends a stored entry, byte for byte, leaving room for live entries. It may be buffered until {@link #flush}. */
     boolean resend(final DirectBuffer buffer, final int offset, final int length)
     {
-        return stream.offerBulk(buffer, offset, length);
+        return !isMessageWaiting && (bundle(buffer, offset, length) ||
+            (flush() && (bundle(buffer, offset, length) || stream.offerBulk(buffer, offset, length))));
+    }
+
+    private boolean bundle(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return allowsBundles && bundler.add(buffer, offset, length);
+    }
+
+    boolean hasBufferedEntries()
+    {
+        return !bundler.isEmpty();
+    }
+
+    /** Sends the entries that {@link #resend} has buffered. Returns true if none remain. */
+    boolean flush()
+    {
+        return bundler.flush(false);
+    }
+
+    /** Buffered entries go first: a heartbeat declares them as sent, and they must not become part of a later session. */
+    private boolean offerStaged(final int length)
+    {
+        isMessageWaiting = !bundler.flush(true) || !stream.offer(staging, 0, length);
+
+        return !isMessageWaiting;
     }
 
     /** Returns the maximum length of an entry that this owner may write. */
@@ -101,7 +136,7 @@ public final class WalPublisher
                 .established(chain.isEstablished(i) ? BooleanType.T : BooleanType.F);
         }
 
-        return stream.offer(staging, 0, marketOpen.limit());
+        return offerStaged(marketOpen.limit());
     }
 
     public boolean match(final long marketId, final ReplicaSlot slot, final long commonPosition, final long commonTxid)
@@ -114,7 +149,7 @@ public final class WalPublisher
             .commonTxid(commonTxid)
             .replicaNodeId(slot.nodeId);
 
-        return stream.offer(staging, 0, match.limit());
+        return offerStaged(match.limit());
     }
 
     boolean tailRequest(final long marketId, final ReplicaSlot slot, final long fromPosition)
@@ -126,7 +161,7 @@ public final class WalPublisher
             .fromPosition(fromPosition)
             .replicaNodeId(slot.nodeId);
 
-        return stream.offer(staging, 0, tailRequest.limit());
+        return offerStaged(tailRequest.limit());
     }
 
     /** Requests a read lease from all replicas that receive the stream. The request is dropped under back pressure. */
@@ -174,6 +209,6 @@ public final class WalPublisher
 
     boolean endHeartbeat()
     {
-        return stream.offer(staging, 0, heartbeat.limit());
+        return offerStaged(heartbeat.limit());
     }
 }

@@ -47,7 +47,7 @@ public final class AckPublisher implements ReplicaOutput
     private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
     private final ReadLeaseGrantEncoder leaseGrant = new ReadLeaseGrantEncoder();
     private long localEarlyAckCount;
-    private long features = Features.WAL_BATCH;
+    private long features = Features.WAL_BATCH | Features.ENTRY_BUNDLE;
 
     /** A node that owns markets, and the batch of acks that is being built for it. */
     private static final class Owner

@@ -1,7 +1,10 @@
 package io.belay.replication.replica;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.belay.journal.EpochChain;
 import io.belay.sbe.lease.ReadLeaseRequestDecoder;
+import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.MarketOpenDecoder;
@@ -22,6 +25,9 @@ import org.agrona.ErrorHandler;
  */
 public final class WalAdapter
 {
+    private static final int BUNDLE_HEADER_LENGTH =
+        Entry.HEADER_LENGTH + EntryBundleDecoder.BLOCK_LENGTH + EntryBundleDecoder.entriesHeaderLength();
+
     private final ReplicaCore core;
     private final ErrorHandler errorHandler;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -76,12 +82,34 @@ public final class WalAdapter
         {
             case Entry.WAL_FRAME, Entry.EPOCH_START, Entry.EPOCH_ESTABLISHED, Entry.SNAPSHOT_MARK, Entry.CEILING_LEASE,
                 Entry.CLIENT_SESSION, FrameBatch.TEMPLATE_ID -> core.onEntry(source, buffer, offset, length);
+            case EntryBundleDecoder.TEMPLATE_ID -> onBundle(source, buffer, offset + BUNDLE_HEADER_LENGTH, offset + length);
             case HeartbeatDecoder.TEMPLATE_ID -> onHeartbeat(source, buffer, offset);
             case MarketOpenDecoder.TEMPLATE_ID -> onMarketOpen(source, buffer, offset);
             case MatchDecoder.TEMPLATE_ID -> onMatch(source, buffer, offset);
             case TailRequestDecoder.TEMPLATE_ID -> onTailRequest(source, buffer, offset);
             case ReadLeaseRequestDecoder.TEMPLATE_ID -> onReadLeaseRequest(source, buffer, offset);
             default -> core.onMalformedMessage(source, 0, Defect.UNKNOWN_TEMPLATE.name());
+        }
+    }
+
+    /** Handles each entry like a message of its own. Entries that follow a malformed one are dropped, and show as a gap. */
+    private void onBundle(final long source, final DirectBuffer buffer, final int firstOffset, final int limit)
+    {
+        int next = firstOffset;
+        while (next < limit)
+        {
+            final int offset = next + Short.BYTES;
+            final int length = offset > limit ? 0 : Short.toUnsignedInt(buffer.getShort(next, LITTLE_ENDIAN));
+            final boolean isComplete = length >= Entry.HEADER_LENGTH && length <= limit - offset;
+            if (!isComplete || !Entry.isEntry(Entry.templateId(buffer, offset)))
+            {
+                core.onMalformedMessage(source, 0, (isComplete ? Defect.UNKNOWN_TEMPLATE : Defect.WRONG_LENGTH).name());
+
+                return;
+            }
+
+            onMessage(source, buffer, offset, length);
+            next = offset + length;
         }
     }
 

@@ -10,9 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 
 import io.belay.journal.MemoryJournal;
+import io.belay.replication.Pipe;
 import io.belay.replication.TestCluster;
 import io.belay.replication.TestEntries;
 import io.belay.replication.log.OwnerState;
+import io.belay.sbe.repair.EntryBundleDecoder;
+import io.belay.sbe.wal.FeatureHeartbeatEncoder;
+import io.belay.sbe.wal.MessageHeaderDecoder;
+import io.belay.sbe.wal.ReplicaStateDecoder;
+import io.belay.sbe.wal.StateReason;
+import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -22,6 +30,7 @@ class CatchUpTest
 {
     private final TestCluster cluster = new TestCluster(2);
     private final TestEntries entries = new TestEntries(cluster.market.marketId());
+    private final Pipe.Receiver responses = cluster.betaAcks.listen(null);
 
     @Test
     void shouldReportThatRetentionDeletedAllEntriesOfIdleMarket()
@@ -91,6 +100,79 @@ class CatchUpTest
         cluster.alphaJournal = new MemoryJournal(303);
         cluster.startAlpha();
         assertSaysWhatToSet();
+    }
+
+    @Test
+    void shouldBundleEntriesAndKeepLongOnesInOrder()
+    {
+        final Pipe.Receiver sent = replaceStandbyAfterAppends();
+        cluster.pass(TestCluster.RETRY_NS);
+
+        assertCaughtUpWithoutGap();
+        assertEquals(1, sent.waiting(Entry.WAL_FRAME));
+        assertEquals(4, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
+    }
+
+    @Test
+    void shouldSendSingleEntriesToStandbyThatDoesNotAnnounceBundles()
+    {
+        final Pipe.Receiver sent = replaceStandbyAfterAppends();
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.nowNs += TestCluster.HEARTBEAT_NS / 4;
+            cluster.step();
+            for (final byte[] message : cluster.lastBetaAcks().takeAll())
+            {
+                final UnsafeBuffer buffer = new UnsafeBuffer(message);
+                if (FeatureHeartbeatEncoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
+                {
+                    new FeatureHeartbeatEncoder().wrap(buffer, Entry.HEADER_LENGTH).features(Features.WAL_BATCH);
+                }
+
+                cluster.lastBetaAcks().inject(message);
+            }
+        }
+
+        assertCaughtUpWithoutGap();
+        assertEquals(0, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
+    }
+
+    @Test
+    void shouldLetNeitherHeartbeatsNorLiveEntriesOvertakeBackPressuredBundle()
+    {
+        cluster.alphaJournal = entries.journal(300);
+        cluster.wal.blockBulk(true);
+        cluster.startAlpha();
+        cluster.startBeta();
+        cluster.pass(2 * TestCluster.RETRY_NS);
+
+        assertCaughtUpWithoutGap();
+    }
+
+    private Pipe.Receiver replaceStandbyAfterAppends()
+    {
+        TestCluster.live(cluster);
+        for (int i = 0; i < 60; i++)
+        {
+            cluster.append("x".repeat(30 == i ? 9_000 : 256));
+            cluster.run(4);
+        }
+
+        cluster.killBeta();
+        cluster.betaJournal = new MemoryJournal(303);
+        cluster.startBeta();
+
+        return cluster.wal.listen(null);
+    }
+
+    private void assertCaughtUpWithoutGap()
+    {
+        assertEquals(OwnerState.LIVE, cluster.view.state());
+        assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
+        responses.takeAll().stream().map(UnsafeBuffer::new)
+            .filter((message) -> ReplicaStateDecoder.TEMPLATE_ID == Entry.templateId(message, 0))
+            .map((message) -> new ReplicaStateDecoder().wrapAndApplyHeader(message, 0, new MessageHeaderDecoder()).reason())
+            .forEach((reason) -> assertNotEquals(StateReason.GAP, reason));
     }
 
     private void appendLong()
