@@ -1,6 +1,15 @@
 package io.belay.replication;
 
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+
 import io.belay.clock.HybridLogicalClock;
+import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
 import io.belay.replication.log.OwnerConfig;
@@ -29,13 +38,6 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.IntFunction;
-
 /** A real owner and standby on one thread, with in-memory streams and journals, and a clock that the test advances. */
 public final class TestCluster
 {
@@ -61,6 +63,8 @@ public final class TestCluster
     public MemoryJournal alphaJournal = new MemoryJournal(101);
     public MemoryJournal betaJournal = new MemoryJournal(202);
     public FrameSink betaSink;
+    /** Wraps the journal from which the owner reads. */
+    public UnaryOperator<Journal> ownerJournal = UnaryOperator.identity();
 
     public final Pipe wal = new Pipe();
     public final Pipe solo = new Pipe();
@@ -147,7 +151,7 @@ public final class TestCluster
             () -> nowNs,
             new HybridLogicalClock(() -> nowNs / 1_000_000 + wallAheadMs),
             sharedStates,
-            alphaJournal,
+            ownerJournal.apply(alphaJournal),
             (streamId) -> clientStreams.apply(streamId),
             errors::add);
         owner.addNode(BETA, "beta");

@@ -31,6 +31,9 @@ public final class ReadAhead implements JournalReader
     private static final long PARK_NS = 50_000;
     /** Sleep while all batches are full. A host with a CPU quota charges a sleep of less than 200 µs as running time. */
     private static final long AHEAD_PARK_NS = 500_000;
+    /** Each further sleep is this much longer, so that a stalled consumer or a quiet journal causes few wake-ups. */
+    private static final long PARK_STEP_NS = 50_000;
+    private static final long PARK_NS_MAX = 5_000_000;
 
     /**
      * The batches of closed readers. Only a garbage collection would free them, and a standby that keeps losing its session
@@ -119,7 +122,7 @@ public final class ReadAhead implements JournalReader
     {
         try (source)
         {
-            int idle = 0;
+            long idle = 0;
             Batch batch = null;
             while (!isClosed)
             {
@@ -133,7 +136,8 @@ public final class ReadAhead implements JournalReader
                 }
                 else if (++idle > YIELDS)
                 {
-                    LockSupport.parkNanos(null == batch ? AHEAD_PARK_NS : PARK_NS);
+                    final long firstParkNs = null == batch ? AHEAD_PARK_NS : PARK_NS;
+                    LockSupport.parkNanos(Math.min(PARK_NS_MAX, firstParkNs + (idle - YIELDS - 1) * PARK_STEP_NS));
                 }
                 else
                 {

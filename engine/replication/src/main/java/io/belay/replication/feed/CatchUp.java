@@ -20,6 +20,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  * local-only stream, and pauses only for the final entries.
  * <p>
  * The pass skips damaged entries, and fails only the markets that then have a gap.
+ * <p>
+ * A very slow standby times out again and again. Its next session continues with the same reader, because a new one would have to
+ * search a journal file from its start.
  */
 public final class CatchUp
 {
@@ -30,21 +33,34 @@ public final class CatchUp
      * Maximum number of unacknowledged resent entries per market. Live entries of the standby's other markets queue behind them.
      */
     private static final int UNACKED_MAX = 8192;
+    private static final long SUSPENSION_NS_MAX = 10_000_000_000L;
 
     private final Journal journal;
     private final WalPublisher publisher;
     private final Long2ObjectHashMap<Item> items = new Long2ObjectHashMap<>();
+    /** The catch-ups that ended because the standby timed out, by market. */
+    private final Long2ObjectHashMap<ResumePoint> suspended = new Long2ObjectHashMap<>();
     private final List<Item> waiting = new ArrayList<>();
     private final List<Item> failed = new ArrayList<>();
     private final List<Item> done = new ArrayList<>();
     private final EntryHandler onEntry = this::onEntry;
     private DamageSkippingReader reader;
     private int sentBytes;
+    private long suspendedSinceNs;
     /**
      * Remains true if the entry handler throws. Such an exception is not a read failure: it leaves the owner's state half
      * updated, and must be propagated.
      */
     private boolean isInEntry;
+
+    /** The entries of a feed from a position on are stored at or after a sequence. */
+    private record ResumePoint(StandbyFeed feed, long epoch, long position, long sequence)
+    {
+        boolean appliesTo(final StandbyFeed other, final long commonPosition)
+        {
+            return feed.equals(other) && epoch == other.market().log().epoch() && position <= commonPosition + 1;
+        }
+    }
 
     private static final class Item
     {
@@ -93,9 +109,12 @@ public final class CatchUp
     {
         remove(feed);
         final long marketId = feed.market().log().marketId();
-        final long fromSequence = journal.sequenceNotAfter(marketId, Math.max(1, commonPosition));
+        final ResumePoint point = suspended.remove(marketId);
+        final long fromSequence = Math.max(
+            null != point && point.appliesTo(feed, commonPosition) ? point.sequence() : 0,
+            journal.sequenceNotAfter(marketId, Math.max(1, commonPosition)));
         final Item item = new Item(feed, fromSequence, commonPosition);
-        if (null != reader && reader.nextSequence() <= fromSequence)
+        if (!items.isEmpty() && reader.nextSequence() <= fromSequence)
         {
             items.put(marketId, item);
         }
@@ -141,8 +160,26 @@ public final class CatchUp
 
     void remove(final StandbyFeed feed)
     {
-        items.remove(feed.market().log().marketId());
+        final Item removed = items.remove(feed.market().log().marketId());
         waiting.removeIf((item) -> item.feed.equals(feed));
+        if (null != removed && !feed.link().isAlive() && null == reader.damage())
+        {
+            suspended.put(
+                removed.log.marketId(), new ResumePoint(feed, removed.log.epoch(), removed.nextPosition, reader.nextSequence()));
+        }
+    }
+
+    /** Gives up the suspended catch-ups, and with them the reader, if they do not resume soon. Called periodically. */
+    void expireSuspended(final long nowNs)
+    {
+        if (suspended.isEmpty())
+        {
+            suspendedSinceNs = nowNs;
+        }
+        else if (nowNs - suspendedSinceNs > SUSPENSION_NS_MAX)
+        {
+            suspended.clear();
+        }
     }
 
     int work()
@@ -154,7 +191,11 @@ public final class CatchUp
 
         if (items.isEmpty())
         {
-            closeReader();
+            if (waiting.isEmpty() && suspended.isEmpty())
+            {
+                closeReader();
+            }
+
             if (waiting.isEmpty() || !beginPass())
             {
                 return 0;
@@ -223,6 +264,12 @@ public final class CatchUp
         }
 
         waiting.clear();
+        if (null != reader && null == reader.damage() && reader.nextSequence() == fromSequence)
+        {
+            return true;
+        }
+
+        closeReader();
         try
         {
             reader = new DamageSkippingReader(journal, journal.readAhead(fromSequence));
@@ -279,7 +326,7 @@ public final class CatchUp
                 return true;
             }
 
-            if (!item.feed.onCommonPoint(before, txid)) // Retention has deleted the entry at the common point, but no later one.
+            if (!item.feed.onCommonPoint(before, txid)) // The entry at the common point is deleted, or was read before.
             {
                 return false;
             }

@@ -83,6 +83,7 @@ public final class OwnerLinks
             }
 
             link.hasAnnouncedLeases = false;
+            link.catchUp.expireSuspended(nowNs);
             heartbeat(link);
             if (link.expire(nowNs, node.config().replicaTimeoutNs()))
             {

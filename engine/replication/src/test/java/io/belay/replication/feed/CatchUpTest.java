@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.Proxy;
 import java.util.List;
 
+import io.belay.journal.Journal;
 import io.belay.journal.MemoryJournal;
+import io.belay.replication.JournalAgent;
 import io.belay.replication.Pipe;
 import io.belay.replication.TestCluster;
 import io.belay.replication.TestEntries;
@@ -22,8 +25,11 @@ import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
 import io.belay.wire.MarketId;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a standby catches up from the owner's journal, which may also contain unrelated entries. */
 class CatchUpTest
@@ -147,6 +153,43 @@ class CatchUpTest
         cluster.pass(2 * TestCluster.RETRY_NS);
 
         assertCaughtUpWithoutGap();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, false, 1", "2, true, 2", "15, false, 2"})
+    void shouldKeepTheReaderOnlyForStandbyThatSoonContinuesWhereItTimedOut(
+        final int timeouts, final boolean losesEntries, final int expectedReaders)
+    {
+        final TestCluster pair = new TestCluster(2, TestCluster.HEARTBEAT_NS);
+        final MutableInteger readers = new MutableInteger();
+        pair.ownerJournal = (journal) -> (Journal)Proxy.newProxyInstance(
+            Journal.class.getClassLoader(), new Class<?>[]{Journal.class}, (proxy, method, arguments) ->
+            {
+                readers.value += "readAhead".equals(method.getName()) ? 1 : 0;
+
+                return method.invoke(journal, arguments);
+            });
+        TestCluster.live(pair).killBeta();
+        pair.pass(2 * TestCluster.REPLICA_TIMEOUT_NS);
+        pair.append("missed");
+        pair.startBeta();
+        while (0 == readers.value)
+        {
+            pair.step();
+        }
+
+        final JournalAgent stalled = pair.beta;
+        pair.beta = null;
+        pair.append("sent during the stall");
+        pair.pass(timeouts * TestCluster.REPLICA_TIMEOUT_NS);
+        pair.append("appended after the timeout");
+        pair.betaWal.drop(losesEntries ? pair.betaWal.waiting() : 0);
+        pair.beta = stalled;
+        pair.pass(5 * TestCluster.REPLICA_TIMEOUT_NS);
+
+        assertEquals(2, pair.view.w());
+        assertEquals(3, TestCluster.frames(pair.betaJournal).size());
+        assertEquals(expectedReaders, readers.value);
     }
 
     private Pipe.Receiver replaceStandbyAfterAppends()
