@@ -184,9 +184,9 @@ public final class CatchUp
 
     int work()
     {
-        if (publisher.hasBufferedEntries())
+        if (publisher.hasBufferedEntries() && !endCycle()) // On a busy link, markets can finish only before the buffer refills.
         {
-            return endCycle() ? 1 : 0; // Reading on would refill the buffer, and no market could finish on a busy link.
+            return 0;
         }
 
         if (items.isEmpty())
