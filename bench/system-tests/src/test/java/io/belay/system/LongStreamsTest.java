@@ -74,6 +74,21 @@ class LongStreamsTest
     }
 
     @Test
+    void shouldFailOverAndCatchUpWhilePublicationsChange()
+    {
+        cluster.with("belay.journal.cycle.length", "32m").startNodes();
+        cluster.market(BTC).append(ALPHA, TERMS - 3, Cluster.FRAME_LENGTH_MAX); // The WAL has reached its padding.
+
+        cluster.alpha().crash();
+        cluster.market(BTC).operate("promote", BETA);
+        cluster.market(BTC).append(BETA, TERMS, Cluster.FRAME_LENGTH_MAX); // The catch-up outlasts a publication.
+        cluster.start(ALPHA);
+        cluster.beta().awaitOwner(BTC, 2);
+
+        assertEquals(2 * TERMS - 2, cluster.market(BTC).append(BETA, 1, Long.BYTES));
+    }
+
+    @Test
     void shouldServeARemoteStoreClientWithItsOwnSecret()
     {
         final String nodes = SecretFile.newSecret();

@@ -1,5 +1,7 @@
 package io.belay.transport;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,7 +39,7 @@ final class DriverFixture implements AutoCloseable
             .performStorageChecks(false) // In a plain chroot Java finds no file store.
             .aeronDirectoryName(directory.resolve("driver").toString())
             .threadingMode(ThreadingMode.SHARED)
-            .sharedIdleStrategy(new YieldingIdleStrategy())
+            .sharedIdleStrategy(requireNonNullElseGet(context.sharedIdleStrategy(), YieldingIdleStrategy::new))
             .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50))
             .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
             .dirDeleteOnStart(true)

@@ -7,16 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.aeron.AeronCounters;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.Subscription;
+import io.aeron.driver.MediaDriver;
 import io.belay.transport.internal.SessionIds;
 import org.agrona.collections.MutableInteger;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +41,8 @@ class PublicationLifetimeTest
     private static final int LENGTH = 1000;
     private static final int TERMS_LEFT = 6;
     private static final int COUNT = 2 * TERMS_LEFT * TERM_BYTES / LENGTH;
+    /** With its header and alignment, a message takes 1,056 bytes. */
+    private static final int COUNT_BEFORE_PADDING = (TERMS_LEFT - 4) * (TERM_BYTES / 1056) + 1;
     private static final String IPC = Channels.ipc(TERM_BYTES, MTU_BYTES);
 
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[1 << 20]);
@@ -44,7 +53,9 @@ class PublicationLifetimeTest
     @BeforeEach
     void launch(@TempDir final Path folder)
     {
-        fixture = new DriverFixture(folder);
+        final IdleClock clock = new IdleClock();
+        fixture = new DriverFixture(folder,
+            new MediaDriver.Context().nanoClock(clock).sharedIdleStrategy(clock).imageLivenessTimeoutNs(1_000_000_000));
         streams = fixture.streams;
     }
 
@@ -161,6 +172,64 @@ class PublicationLifetimeTest
         standby.assertOneSourceThatEnds(out);
     }
 
+    /** The standby stops reading while the publications overlap (after 1 message), or while the sender pads the first. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, COUNT_BEFORE_PADDING})
+    void shouldContinueForTheSpyAndARestartedStandby(final int countBeforeRestart)
+    {
+        final String endpoint = "127.0.0.1:" + UdpPorts.free();
+        final Receiver standby = new Receiver(Channels.udp(endpoint));
+        final String wal = Channels.wal(endpoint, 77, MTU_BYTES, TERM_BYTES);
+        final OutboundStream out = nearEnd(wal, TERM_BYTES);
+        final Receiver spy = new Receiver(Channels.spy(wal));
+        awaitCounters(AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID, 2, standby, spy);
+        send(out, countBeforeRestart - 1, LENGTH, standby, spy);
+        send(out, countBeforeRestart, LENGTH, standby, spy);
+        awaitCounters(AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID, 4, standby, spy);
+        fill(out, COUNT, LENGTH);
+
+        standby.in.close();
+        awaitCounters(AeronCounters.DRIVER_RECEIVE_CHANNEL_STATUS_TYPE_ID, 0, spy);
+        final InboundStream restarted = streams.inbound(Channels.udp(endpoint), 1, standby);
+
+        final Map<Integer, Integer> lastBySource = new HashMap<>();
+        Await.until("the standby receives the next publication", () ->
+        {
+            fill(out, sentCount + 16, LENGTH);
+            spy.poll();
+            restarted.poll((buffer, offset, length, sourceId) ->
+            {
+                final Integer previous = lastBySource.put(sourceId, buffer.getInt(offset));
+                assertTrue(null == previous || previous + 1 == buffer.getInt(offset), "a source has a gap");
+
+                return true;
+            }, 16);
+
+            return lastBySource.values().stream().anyMatch((last) -> last > COUNT);
+        });
+        send(out, sentCount, LENGTH, spy);
+        assertEquals(List.of("available " + out.sourceId()), spy.events);
+    }
+
+    @Test
+    void shouldEndTheSourceAndAcceptANewOneWhenTheSenderRestartsWhilePadding()
+    {
+        final Receiver receiver = new Receiver(Channels.udp("127.0.0.1:0"));
+        final String channel = Channels.udp(streams.endpointOf(receiver.in));
+        final OutboundStream out = nearEnd(channel, TERM_BYTES);
+        send(out, COUNT_BEFORE_PADDING - 1, LENGTH, receiver); // Under back pressure, the last would follow the padding.
+        send(out, COUNT_BEFORE_PADDING, LENGTH, receiver);
+        awaitCounters(AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID, 2, receiver);
+        assertFalse(out.claim(LENGTH));
+
+        out.close();
+        receiver.assertOneSourceThatEnds(out);
+        final OutboundStream restarted = nearEnd(channel, TERM_BYTES);
+        send(restarted, COUNT, LENGTH, receiver);
+
+        assertEquals(Set.of(out.sourceId(), restarted.sourceId()), receiver.sourceIds);
+    }
+
     /** A receiver of an earlier release polls both images in turn. This one is slow, so it has a backlog in the first. */
     @Test
     void shouldKeepTheOrderForAPlainAeronSubscriber()
@@ -230,6 +299,39 @@ class PublicationLifetimeTest
 
             return expected == count.value;
         });
+    }
+
+    /** Advances quickly, but only while the driver is idle. Its timeouts are thus short, and no stall can trigger them. */
+    private static final class IdleClock implements NanoClock, IdleStrategy
+    {
+        private final AtomicLong nowNs = new AtomicLong(System.nanoTime());
+
+        @Override
+        public long nanoTime()
+        {
+            return nowNs.get();
+        }
+
+        @Override
+        public void idle(final int workCount)
+        {
+            if (0 == workCount)
+            {
+                idle();
+            }
+        }
+
+        @Override
+        public void idle()
+        {
+            LockSupport.parkNanos(500_000);
+            nowNs.addAndGet(25_000_000);
+        }
+
+        @Override
+        public void reset()
+        {
+        }
     }
 
     private final class Receiver implements SourceListener
