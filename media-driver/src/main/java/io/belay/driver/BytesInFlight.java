@@ -17,6 +17,8 @@ final class BytesInFlight
     private static final int REQUESTS_MAX = 128;
     private static final long SPACING_BYTES_MIN = 4 << 10;
     private static final long SPACING_BYTES_MAX = 64 << 10;
+    /** A request costs two datagrams. After this many round trips without waiting or loss, a window has two instead of eight. */
+    private static final int CONGESTED_ROUNDS = 64;
     private static final long RETRY_NS_MIN = 1_000_000;
     /** A sleeping sender runs only once per millisecond, so pacing must allow bursts. */
     private static final long BURST_NS = 2_000_000;
@@ -39,6 +41,8 @@ final class BytesInFlight
     private long retryNs = RETRY_NS_MIN;
     private long roundEndRequest;
     private long roundStartBytes;
+    private long burstStartBytes;
+    private int congestedRoundsLeft = CONGESTED_ROUNDS;
 
     BytesInFlight(final BaseRtt baseRtt)
     {
@@ -63,12 +67,15 @@ final class BytesInFlight
         final long freeBytes = window.bytes() - (sentBytes - deliveredBytes);
         if (isRetransmission)
         {
+            congestedRoundsLeft = CONGESTED_ROUNDS;
+
             return freeBytes + window.bytes() / 2 > 0 && pacingLeadNs(nowNs) <= 2 * BURST_NS + rttNs / 8;
         }
 
         final boolean isAdmitted = freeBytes > 0 && pacingLeadNs(nowNs) <= BURST_NS;
         if (!isAdmitted)
         {
+            congestedRoundsLeft = CONGESTED_ROUNDS;
             window.onBlocked(freeBytes > 0);
         }
 
@@ -89,10 +96,17 @@ final class BytesInFlight
         sentBytes += length;
         activityNs = nowNs;
         window.onSent(position, length, isRetransmission);
+        final boolean mayQueue = congestedRoundsLeft > 0 || sentBytes - burstStartBytes >= CongestionWindow.BYTES_MIN;
         final long spacingBytesMax = Math.max(SPACING_BYTES_MAX, 4 * window.bytes() / REQUESTS_MAX);
 
         return sentBytes - requestSentBytes[index(lastRequest)] >=
-            Math.max(SPACING_BYTES_MIN, Math.min(window.bytes() / 8, spacingBytesMax));
+            Math.max(SPACING_BYTES_MIN, Math.min(window.bytes() / (mayQueue ? 8 : 2), spacingBytesMax));
+    }
+
+    /** Ends a burst. A long burst needs an early request, or its own queue would be taken for the length of the route. */
+    void onIdle()
+    {
+        burstStartBytes = sentBytes;
     }
 
     /** Returns whether a stream that waits for the window must send another request, because the replies may have been lost. */
@@ -151,6 +165,7 @@ final class BytesInFlight
             window.onRoundEnd(sampleNs, deliveredBytes - roundStartBytes, nowNs);
             roundEndRequest = lastRequest + 1;
             roundStartBytes = deliveredBytes;
+            congestedRoundsLeft = Math.max(0, congestedRoundsLeft - 1);
         }
     }
 

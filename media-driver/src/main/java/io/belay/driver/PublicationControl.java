@@ -148,6 +148,7 @@ final class PublicationControl implements FlowControl
             listener.onTimerPending();
         }
 
+        flight.onIdle();
         isIdle = !isBlocked;
         isBlocked = false;
 

@@ -1,5 +1,9 @@
 package io.belay.driver;
 
+import static io.belay.driver.SimulatedLink.MS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,10 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import static io.belay.driver.SimulatedLink.MS;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real drivers on bad links. All times are simulated, so they do not depend on the machine. */
 @Tag("slow")
@@ -195,6 +196,74 @@ class LossRecoveryTest
         run(1_000, 0);
         assertEquals(211, link.forward.datagramCount);
         assertEquals(6, link.back.datagramCount);
+    }
+
+    @Test
+    void shouldSendFewRttRequestsAndKeepTheWindowSmallWhileItIsNotNeeded() throws IOException
+    {
+        start(Unchanged.NONE);
+        run(50, 1);
+        link.forward.datagramCount = 0;
+        run(100, 1);
+        assertWithin(1_000, 1_045, (double)link.forward.datagramCount, "datagrams");
+
+        link.forward.megabits = 50;
+        assertWithin(1, 21, run(10, 1_000), "ms in the queue, after the initial window has doubled at most once");
+        run(100, 1_000);
+        assertWithin(1, 10, run(50, 1_000), "ms in the queue");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"outage", "lost feedback", "low rate", "heavy loss", "paused receiver"})
+    void shouldNotFloodTheLinkDuringAFaultAndFillItSoonAfterwards(final String fault) throws IOException
+    {
+        start(Unchanged.NONE);
+        link.stepNs = MS;
+        link.forward.megabits = 50;
+        link.forward.queueBytes = 128 << 10;
+        run(100, 10);
+        switch (fault)
+        {
+            case "outage" -> link.forward.lossPercent = 100;
+            case "lost feedback" -> link.back.lossPercent = 100;
+            case "low rate" -> link.forward.megabits = 1;
+            case "heavy loss" -> link.forward.lossPercent = 50;
+            default -> link.receiverPeriodNs = 300 * MS;
+        }
+
+        link.forward.byteCount = 0;
+        run(1_000, 10);
+        final double capacityBytes = 125_000.0 * link.forward.megabits + link.forward.queueBytes;
+        assertWithin(0, 1.5, link.forward.byteCount / capacityBytes, "share of the capacity sent");
+
+        link.forward.lossPercent = 0;
+        link.back.lossPercent = 0;
+        link.forward.megabits = 50;
+        link.receiverPeriodNs = 1;
+        run(300 + link.forward.queueNs() / MS, 10); // What is queued still leaves at the old rate.
+        final long before = receivedCount;
+        run(100, 10);
+        assertWithin(0.85, 1.5, (receivedCount - before) * DATAGRAM_BYTES / (125.0 * 50 * 100), "share of the rate received");
+        awaitAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void shouldNotProlongAPauseOfTheReceiver(final int earlierLossPercent) throws IOException
+    {
+        start(Unchanged.NONE);
+        link.stepNs = MS;
+        link.forward.lossPercent = earlierLossPercent;
+        run(50, 5);
+        link.forward.lossPercent = 0;
+        run(300, 5);
+        latencyNsMax = 0;
+        link.receiverPeriodNs = Long.MAX_VALUE;
+        run(80, 5);
+        link.receiverPeriodNs = 1;
+        run(100, 5);
+
+        assertWithin(80, 85, awaitAll(), "ms");
     }
 
     @Test
