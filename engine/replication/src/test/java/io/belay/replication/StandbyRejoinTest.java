@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 
 import io.belay.replication.log.OwnerState;
+import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.sbe.wal.MatchDecoder;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,32 @@ class StandbyRejoinTest
 
         assertEquals(appended, cluster.durable.size());
         assertEquals(TestCluster.frames(cluster.alphaJournal), TestCluster.frames(cluster.betaJournal));
+    }
+
+    @Test
+    void shouldSendNoFurtherEntriesToSlowStandbyUntilItAcknowledges()
+    {
+        loseTheStandby();
+        cluster.startBeta();
+        final Pipe.Receiver sent = cluster.wal.listen(null);
+        while (0 == sent.waiting(MatchDecoder.TEMPLATE_ID))
+        {
+            cluster.step();
+        }
+
+        final JournalAgent stalled = cluster.beta;
+        cluster.beta = null;
+        cluster.append("outstanding");
+        cluster.pass(TestCluster.REPLICA_TIMEOUT_NS / 2);
+        assertEquals(List.of("1 DURABLE"), cluster.outcomes);
+        sent.takeAll();
+        cluster.append("held back");
+        cluster.pass(TestCluster.HEARTBEAT_NS);
+        assertEquals(0, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
+
+        cluster.beta = stalled;
+        cluster.pass(TestCluster.HEARTBEAT_NS);
+        assertEquals(2, TestCluster.frames(cluster.betaJournal).size());
     }
 
     /** No later message reveals the loss. */

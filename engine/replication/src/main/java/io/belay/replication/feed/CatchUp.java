@@ -375,7 +375,7 @@ public final class CatchUp
 
         final boolean isWithinLimits =
             sentBytes < SEND_BYTES && item.nextPosition - item.feed.slot().ackedPosition <= UNACKED_MAX;
-        if (!isWithinLimits || !publisher.resend(buffer, offset, length))
+        if (!isWithinLimits || item.feed.isAwaitingAck() || !publisher.resend(buffer, offset, length))
         {
             return false;
         }

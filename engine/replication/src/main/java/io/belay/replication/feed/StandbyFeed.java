@@ -21,6 +21,7 @@ public final class StandbyFeed
     private final TailFetcher tailFetcher;
     private CatchUpState catchUpState = CatchUpState.NOT_STARTED;
     private long matchedPosition;
+    private long awaitedPosition;
 
     /** The replica's progress in catching up with the local log. */
     private enum CatchUpState
@@ -116,6 +117,17 @@ public final class StandbyFeed
         return CatchUpState.CATCHING_UP == catchUpState && link.catchUp.isStoppedMarketWaiting();
     }
 
+    /** Holds back the catch-up until the replica has acknowledged what has been sent so far. */
+    public void awaitAck()
+    {
+        awaitedPosition = sentPosition();
+    }
+
+    boolean isAwaitingAck()
+    {
+        return slot.ackedPosition < awaitedPosition;
+    }
+
     /** Returns whether the replica has fsynced all entries up to a position. */
     public boolean hasAcked(final long position)
     {
@@ -204,6 +216,7 @@ public final class StandbyFeed
 
         slot.matched();
         matchedPosition = commonPosition;
+        awaitedPosition = 0;
         market.sharedStateWriter().onReplicaMatched(commonPosition);
 
         return true;

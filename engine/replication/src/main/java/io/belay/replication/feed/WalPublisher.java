@@ -41,6 +41,8 @@ public final class WalPublisher
     private boolean allowsBundles;
     /** Whether the last session message or heartbeat was back pressured. New bundles would keep taking its room. */
     private boolean isMessageWaiting;
+    /** Whether a bundle was forced past the limit for bulk data. No other is begun until the stream has accepted an entry. */
+    private boolean isOverLimit;
 
     public WalPublisher(final OwnerNode node, final OutboundStream stream)
     {
@@ -66,13 +68,16 @@ public final class WalPublisher
     /** Resends a stored entry, byte for byte, leaving room for live entries. It may be buffered until {@link #flush}. */
     boolean resend(final DirectBuffer buffer, final int offset, final int length)
     {
-        return !isMessageWaiting && (bundle(buffer, offset, length) ||
+        final boolean isAccepted = !isMessageWaiting && (bundle(buffer, offset, length) ||
             (flush() && (bundle(buffer, offset, length) || stream.offerBulk(buffer, offset, length))));
+        isOverLimit &= !isAccepted;
+
+        return isAccepted;
     }
 
     private boolean bundle(final DirectBuffer buffer, final int offset, final int length)
     {
-        return allowsBundles && bundler.add(buffer, offset, length);
+        return allowsBundles && !isOverLimit && bundler.add(buffer, offset, length);
     }
 
     boolean hasBufferedEntries()
@@ -89,6 +94,7 @@ public final class WalPublisher
     /** Buffered entries go first: a heartbeat declares them as sent, and they must not become part of a later session. */
     private boolean offerStaged(final int length)
     {
+        isOverLimit |= !flush();
         isMessageWaiting = !bundler.flush(true) || !stream.offer(staging, 0, length);
 
         return !isMessageWaiting;

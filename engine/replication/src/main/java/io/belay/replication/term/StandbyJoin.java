@@ -175,6 +175,10 @@ final class StandbyJoin
         {
             feed.endSession(nowNs + RETRY_NS);
         }
+        else if (feed.lagEntries() <= LAG_ENTRIES)
+        {
+            feed.awaitAck(); // Reading and sending each new entry on its own would delay the appends, and gain nothing.
+        }
     }
 
     private void checkLag(final StandbyFeed feed, final long nowNs)

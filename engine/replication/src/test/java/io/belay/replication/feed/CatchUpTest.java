@@ -30,6 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a standby catches up from the owner's journal, which may also contain unrelated entries. */
 class CatchUpTest
@@ -143,14 +144,20 @@ class CatchUpTest
         assertEquals(0, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
     }
 
-    @Test
-    void shouldLetNeitherHeartbeatsNorLiveEntriesOvertakeBackPressuredBundle()
+    @ParameterizedTest
+    @ValueSource(ints = {3, 300})
+    void shouldLetNeitherHeartbeatsNorLiveEntriesOvertakeBackPressuredBundle(final int frameCount)
     {
-        cluster.alphaJournal = entries.journal(300);
+        cluster.alphaJournal = entries.journal(frameCount);
+        final Pipe.Receiver sent = cluster.wal.listen(null);
         cluster.wal.blockBulk(true);
         cluster.startAlpha();
         cluster.startBeta();
         cluster.pass(2 * TestCluster.RETRY_NS);
+        assertEquals(1, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
+
+        cluster.wal.blockBulk(false);
+        cluster.pass(TestCluster.RETRY_NS);
 
         assertCaughtUpWithoutGap();
     }
