@@ -185,7 +185,8 @@ final class ImageControl implements CongestionControl, NakScheduler.Feedback
     /** Returns whether a NAK of Aeron's own loss detector is to be dropped, because it would only cause a duplicate. */
     boolean suppressNak(final int termId, final int termOffset, final long nowNs)
     {
-        final boolean isRedundant = naks.isRecovering(positionOf(termId, termOffset), nowNs);
+        final long position = positionOf(termId, termOffset);
+        final boolean isRedundant = naks.isRecovering(position, nowNs) || naks.wasJustFilled(position, nowNs);
         if (isRedundant)
         {
             naksSent.decrementRelease(); // Aeron is about to count it.

@@ -49,6 +49,8 @@ final class NakScheduler
     private long requestDueNs;
     private long requestRetryNs;
     private long deadlineNs;
+    private long filledPosition = -1;
+    private long filledNs;
 
     NakScheduler(final Feedback feedback, final long position)
     {
@@ -73,9 +75,21 @@ final class NakScheduler
         return !gaps.isEmpty() && gaps.get(0).from <= position && nowNs - gaps.get(0).timeNs < REPLY_TIMEOUT_NS;
     }
 
+    /** Returns whether a gap at a position has just been filled. Aeron's loss detector may have queued a NAK for it already. */
+    boolean wasJustFilled(final long position, final long nowNs)
+    {
+        return position == filledPosition && nowNs - filledNs < RETRY_NS_MAX;
+    }
+
     /** Records a datagram. The range of a heartbeat is empty. */
     void onReceived(final long from, final long to, final long nowNs)
     {
+        if (from < to && !gaps.isEmpty() && gaps.get(0).from == from)
+        {
+            filledPosition = from;
+            filledNs = nowNs;
+        }
+
         if (from > highestPosition && gaps.size() < GAPS_MAX)
         {
             final Gap gap = insert(gaps.size(), highestPosition, from);
