@@ -1,13 +1,17 @@
 package io.belay.simulator;
 
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.belay.clock.Hlc;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
 import io.belay.sbe.repair.EntryBundleDecoder;
+import io.belay.sbe.wal.FeatureHeartbeatDecoder;
+import io.belay.sbe.wal.FeatureHeartbeatEncoder;
 import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.MarketOpenDecoder;
 import io.belay.sbe.wal.MessageHeaderDecoder;
@@ -16,6 +20,7 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.sbe.wal.WalFrameAckDecoder;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,6 +33,8 @@ final class SimWire
 {
     /** Length of one ack. A node's local journal sends all acks of one fsync in one message. */
     private static final int ACK_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + WalFrameAckDecoder.BLOCK_LENGTH;
+    /** In these mixes, replicas catch up entry by entry, as those of release 0.3.0 do. */
+    private static final Set<Mix> WITHOUT_BUNDLES = EnumSet.of(Mix.ARBITER, Mix.TRADERS);
 
     private final SimWorld world;
     private final SimLedger ledger;
@@ -132,12 +139,18 @@ final class SimWire
 
     void onReplicaSent(final SimNode replica, final byte[] message)
     {
+        buffer.wrap(message);
+        if (FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0) && WITHOUT_BUNDLES.contains(world.mix()))
+        {
+            final long features = new FeatureHeartbeatDecoder().wrapAndApplyHeader(buffer, 0, header).features();
+            new FeatureHeartbeatEncoder().wrap(buffer, Entry.HEADER_LENGTH).features(features & ~Features.ENTRY_BUNDLE);
+        }
+
         if (world.isLossAccepted())
         {
             return;
         }
 
-        buffer.wrap(message);
         if (WalFrameAckDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
         {
             for (int offset = 0; offset < message.length; offset += ACK_LENGTH)

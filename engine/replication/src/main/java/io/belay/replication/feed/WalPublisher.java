@@ -95,9 +95,10 @@ public final class WalPublisher
     private boolean offerStaged(final int length)
     {
         isOverLimit |= !flush();
-        isMessageWaiting = !bundler.flush(true) || !stream.offer(staging, 0, length);
+        final boolean isSent = bundler.flush(true) && stream.offer(staging, 0, length);
+        isMessageWaiting = allowsBundles && !isSent;
 
-        return !isMessageWaiting;
+        return isSent;
     }
 
     /** Returns the maximum length of an entry that this owner may write. */
