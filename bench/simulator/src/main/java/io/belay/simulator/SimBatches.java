@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
 import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.wire.Crc32c;
@@ -41,6 +42,17 @@ final class SimBatches
         }
 
         return frames;
+    }
+
+    /** Replaces the bundles in a WAL stream by their entries, so that a script can cut a catch-up after any entry. */
+    static void unpackBundles(final Queue<byte[]> messages)
+    {
+        for (int i = messages.size(); i > 0; i--)
+        {
+            final byte[] message = messages.remove();
+            final boolean isBundle = EntryBundleDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0);
+            messages.addAll(isBundle ? entriesOfBundle(message) : List.of(message));
+        }
     }
 
     static List<byte[]> entriesOfBundle(final byte[] message)

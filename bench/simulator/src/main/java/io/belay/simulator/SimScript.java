@@ -234,6 +234,7 @@ final class SimScript
             beta.stepJournal();
             alpha.stepJournal();
             alpha.stepOwner();
+            world.network().walLanes().forEach((lane) -> SimBatches.unpackBundles(lane.messages));
             world.network().lanesBetween(SimWorld.ALPHA, SimWorld.BETA).forEach(
                 (lane) -> lane.loseTail(lane.messages.size() - FIRST_COUNT));
             world.check();
