@@ -61,6 +61,18 @@ public final class CutDisk
         disk.cut(journal, image, new Random(seed), TORN_PAGE_SHARE);
     }
 
+    /** Writes the image that a power cut would leave if nothing but the fsynced data had reached the disk. */
+    public void cutToFsynced(final Path journal, final Path image) throws IOException
+    {
+        disk.cut(journal, image);
+    }
+
+    /** Gives a file the content of another on the device, while the page cache keeps its present content. */
+    public void replaceOnDevice(final Path file, final Path content) throws IOException
+    {
+        disk.replaceOnDevice(file, content);
+    }
+
     /** Appends the next numbered frame. */
     public void append(final Journal journal, final int payloadLength)
     {

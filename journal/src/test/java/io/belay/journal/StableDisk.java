@@ -32,6 +32,7 @@ final class StableDisk implements Disk
     private final Map<Object, Inode> inodes = new HashMap<>();
     private final Map<Path, Map<String, Object>> directories = new TreeMap<>();
     private final Set<Path> allocated = new HashSet<>();
+    private final Map<Object, Path> contentsOnDevice = new HashMap<>();
     private Write inFlight;
     private boolean isFsyncFailing;
     private Runnable beforeFsync = () -> { };
@@ -141,6 +142,19 @@ final class StableDisk implements Disk
     public long usableBytes(final Path directory) throws IOException
     {
         return Math.min(usableBytes, kernel.usableBytes(directory));
+    }
+
+    /** Gives a file the content of another on the device, while the page cache keeps its present content. */
+    void replaceOnDevice(final Path file, final Path content) throws IOException
+    {
+        readPages(content, inode(file));
+        contentsOnDevice.put(key(file), content);
+    }
+
+    @Override
+    public FileChannel openUncached(final Path file, final int directBytes) throws IOException
+    {
+        return kernel.openUncached(contentsOnDevice.getOrDefault(key(file), file), directBytes);
     }
 
     /** Treats the current contents of a directory as fsynced. */

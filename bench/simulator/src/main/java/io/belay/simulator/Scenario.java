@@ -72,6 +72,8 @@ enum Scenario
     DAMAGED_CONTROL_ENTRY_AT_THE_STANDBY(Mix.SNAPSHOTS, (script) -> script.damage().loseControlEntry(SimWorld.BETA)),
     /** ALIVE: the only copy of a frame is unreadable, and there is no snapshot. Only that market stops. */
     DAMAGED_FRAME_WITHOUT_A_SNAPSHOT(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameWithoutSnapshot()),
+    /** RESTORED: the page cache hides bad sectors, and the power is cut at each step of their repair. */
+    INTERRUPTED_FILE_REPAIR(SimScript::repairFile),
     /** LEASED: the standby is promoted in a partition. Its clock is as fast, and the owner's as slow, as leases allow. */
     LEASE_PROMOTION_IN_A_PARTITION(Mix.LEASES, (script) -> script.leases().promoteInAPartition()),
     /** LEASED: the standby restarts in a partition, and is promoted at once. */

@@ -68,6 +68,12 @@ final class SimScript
         return new SimDamageScript(world);
     }
 
+    /** Repairs a file of the production journal, which the simulated nodes do not use. */
+    void repairFile()
+    {
+        SimFileRepair.play(world.random());
+    }
+
     /** Returns the steps of the scenarios about the key-value store. */
     SimStoreScript store()
     {

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
+import com.sun.nio.file.ExtendedOpenOption;
+
 /**
  * The system calls on which a journal's durability depends. Tests implement this interface to observe the calls and inject
  * failures.
@@ -44,6 +46,24 @@ public interface Disk
 
     /** Writes all remaining bytes of a buffer at a file offset, without an fsync. */
     void write(Path file, FileChannel channel, ByteBuffer bytes, long offset) throws IOException;
+
+    /** Opens a file for reads that bypass the page cache, if its file system has direct I/O with blocks of the given size. */
+    default FileChannel openUncached(final Path file, final int directBytes) throws IOException
+    {
+        try
+        {
+            if (directBytes > 0 && Files.getFileStore(file).getBlockSize() <= directBytes)
+            {
+                return FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+            }
+        }
+        catch (final IOException | UnsupportedOperationException ignore)
+        {
+            // Snapshots may be on a file system without direct I/O. If the file is the problem, the second attempt reports it.
+        }
+
+        return FileChannel.open(file, StandardOpenOption.READ);
+    }
 
     /** Reads for a scrub or a repair, like {@link FileChannel#read(ByteBuffer, long)}. */
     default int read(final Path file, final FileChannel channel, final ByteBuffer bytes, final long offset) throws IOException

@@ -6,12 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.RegularFile;
@@ -61,30 +58,13 @@ final class DeviceReader implements AutoCloseable
         try
         {
             RegularFile.require(file);
-            channel = openChannel();
+            channel = disk.openUncached(file, directBytes);
             length = channel.size();
         }
         catch (final NoSuchFileException ignore)
         {
             // See describeDamage.
         }
-    }
-
-    private FileChannel openChannel() throws IOException
-    {
-        try
-        {
-            if (directBytes > 0 && Files.getFileStore(path).getBlockSize() <= directBytes)
-            {
-                return FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
-            }
-        }
-        catch (final IOException | UnsupportedOperationException ignore)
-        {
-            // Snapshots may be on a file system without direct I/O. If the file is the problem, the second attempt reports it.
-        }
-
-        return FileChannel.open(path, StandardOpenOption.READ);
     }
 
     long length()
