@@ -32,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimFileRepair
 {
     private static final int CYCLE_BYTES = 512 << 10;
-    /** Enough for a pass over the journal, and for a repair. */
+    /** Enough to verify the whole journal. */
     private static final int SCRUB_STEPS = 400;
     private static final long SCRUB_INTERVAL_MS = 60_000;
 
