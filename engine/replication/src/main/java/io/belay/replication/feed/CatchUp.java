@@ -144,6 +144,11 @@ public final class CatchUp
         return null == item || !item.located ? 0 : item.nextPosition - 1;
     }
 
+    boolean isNearEndOfJournal()
+    {
+        return null != reader && journal.durableSequence() - reader.nextSequence() < READ_LIMIT;
+    }
+
     /** Returns whether a market that accepts no appends is waiting for the next pass. */
     boolean isStoppedMarketWaiting()
     {

@@ -117,10 +117,16 @@ public final class StandbyFeed
         return CatchUpState.CATCHING_UP == catchUpState && link.catchUp.isStoppedMarketWaiting();
     }
 
-    /** Holds back the catch-up until the replica has acknowledged what has been sent so far. */
+    /**
+     * Holds back the catch-up until the replica has acknowledged what has been sent so far. Does nothing in the middle of a
+     * backlog, because all markets share one reader.
+     */
     public void awaitAck()
     {
-        awaitedPosition = sentPosition();
+        if (link.catchUp.isNearEndOfJournal())
+        {
+            awaitedPosition = sentPosition();
+        }
     }
 
     boolean isAwaitingAck()

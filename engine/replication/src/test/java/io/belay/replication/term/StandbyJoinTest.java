@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.Pipe;
 import io.belay.replication.TestNode;
 import io.belay.replication.TestNodes;
 import io.belay.replication.log.OwnerState;
+import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -224,6 +226,36 @@ class StandbyJoinTest
 
         assertEquals(1, alpha.view(BTC).w());
         assertTrue(beta.history(ETH).lastPosition() >= lostPosition, nodes::toString);
+    }
+
+    @Test
+    void shouldNotLetAQuietMarketHoldBackTheLongCatchUpOfAnother()
+    {
+        final String busy = "SOL-USD";
+        alpha.kill();
+        nodes.markets.add(new MarketDefinition(busy, MarketId.of(busy), TestNodes.ALPHA, TestNodes.BETA, 2, DEGRADE_NS));
+        nodes.startAll();
+        nodes.runUntil(this::isPair);
+        beta.kill();
+        nodes.pass(5 * TestNodes.SECOND_NS);
+        for (int i = 0; i < 8_000; i++)
+        {
+            alpha.append(0 == i % 100 ? BTC : busy, "x".repeat(500));
+        }
+
+        beginCatchUp(0);
+        nodes.runUntil(() -> OwnerState.LIVE == alpha.view(ETH).state());
+        final Pipe.Receiver sent = alpha.walTo(TestNodes.BETA).listen(null);
+        beta.isDiskBusy = true;
+        for (int i = 0; i < 30; i++)
+        {
+            sent.takeAll();
+            nodes.nowNs += TimeUnit.MILLISECONDS.toNanos(APPEND_INTERVAL_MS);
+            nodes.step();
+        }
+
+        assertTrue(alpha.errors.stream().anyMatch((line) -> line.contains("slow to acknowledge")), nodes::toString);
+        assertTrue(sent.waiting(EntryBundleDecoder.TEMPLATE_ID) > 0);
     }
 
     /** Each duty cycle takes longer than it should, and brings more appends. */
