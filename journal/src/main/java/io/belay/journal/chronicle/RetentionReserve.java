@@ -3,6 +3,7 @@ package io.belay.journal.chronicle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 
 /** A file that keeps disk space for the retention marker, without which no file can be deleted from a completely full disk. */
 final class RetentionReserve
@@ -25,7 +26,9 @@ final class RetentionReserve
         {
             try
             {
-                Files.write(path, new byte[BYTES]);
+                final byte[] incompressible = new byte[BYTES];
+                new SplittableRandom(BYTES).nextBytes(incompressible);
+                Files.write(path, incompressible);
             }
             catch (final IOException ignore)
             {

@@ -142,7 +142,7 @@ public final class DiffCommand extends JournalCommand
         final Diff diff = new Diff(a, b, filter, onlyCommon);
         final List<Divergence> divergences = diff.find();
         divergences.forEach(divergence -> output.line(divergence.print(format.newLine(), names, format)));
-        report(diff, divergences, a, b, output, notes);
+        report(diff, divergences, a, b, skippedCounts[0] + skippedCounts[1], output, notes);
 
         return exitStatusOf(diff, divergences, a, b, notes);
     }
@@ -159,8 +159,8 @@ public final class DiffCommand extends JournalCommand
     }
 
     private void report(
-        final Diff diff, final List<Divergence> divergences, final DiffSide a, final DiffSide b, final Output output,
-        final PrintWriter notes)
+        final Diff diff, final List<Divergence> divergences, final DiffSide a, final DiffSide b, final int skippedFiles,
+        final Output output, final PrintWriter notes)
     {
         final Line line = format.newLine();
         line.lead("result", !divergences.isEmpty() ? "different" : isNothingCompared(diff) ? "apart" : "same");
@@ -170,6 +170,11 @@ public final class DiffCommand extends JournalCommand
         line.number("entriesA", a.checkedEntries());
         line.number("entriesB", b.checkedEntries());
         line.number("laterBegun", diff.marketsStartingLater());
+        if (skippedFiles > 0)
+        {
+            line.number("skippedFiles", skippedFiles);
+        }
+
         output.line(line.take());
         if (diff.marketsStartingLater() > 0)
         {

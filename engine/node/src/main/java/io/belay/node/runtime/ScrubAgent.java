@@ -42,7 +42,6 @@ final class ScrubAgent implements Agent, ScrubListener
     private final LiveLogWriter live;
     private final Reporting reporting;
     private final Map<Path, Long> foundNsByFile = new HashMap<>();
-    private boolean hasLoggedPause;
 
     /** Where the findings go. */
     record Reporting(NodeErrors errors, NodeEventLog events, NodeGauges gauges, LongFunction<String> marketNames)
@@ -94,10 +93,10 @@ final class ScrubAgent implements Agent, ScrubListener
             scrubber.checkNow(unreadable);
         }
 
+        final boolean wasPaused = scrubber.isPaused();
         final int work = scrubber.doWork();
-        if (scrubber.isPaused() && !hasLoggedPause)
+        if (scrubber.isPaused() && !wasPaused)
         {
-            hasLoggedPause = true;
             reporting.errors.note("scrubbing is paused until the journal's file " + Scrubber.PAUSE_FILE + " is removed");
         }
 
