@@ -41,6 +41,9 @@ public interface ReplicatedMarket
      */
     void reject(ReplicaSlot slot, String reason, RuntimeException cause);
 
+    /** Like {@link #reject}, for a reason that is no error, such as a new standby that needs a snapshot first. */
+    void postponeCatchUp(ReplicaSlot slot, String reason);
+
     /** Called when the standby's node becomes reachable, or has restarted. */
     void onStandbyReachable();
 

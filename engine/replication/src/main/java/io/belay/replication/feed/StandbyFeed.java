@@ -2,6 +2,7 @@ package io.belay.replication.feed;
 
 import io.belay.journal.CommonPoint;
 import io.belay.journal.CorruptJournalException;
+import io.belay.journal.EntryRetiredException;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
@@ -14,6 +15,8 @@ import org.agrona.DirectBuffer;
  */
 public final class StandbyFeed
 {
+    private static final String CANNOT_SUPPLY = "catch-up needs entries that the local journal cannot supply: ";
+
     private final ReplicatedMarket market;
     private final MarketLog log;
     private final OwnerLink link;
@@ -241,8 +244,9 @@ public final class StandbyFeed
     void onEntriesDeleted(final long missingPosition, final long position, final long txid)
     {
         offerSummary(position, txid);
-        onCatchUpFailed("position " + missingPosition + " is no longer stored. The standby continues automatically if " +
-            "it lacks no frame, the market is a plain stream, or a snapshot covers the gap. Otherwise, store a snapshot", null);
+        market.postponeCatchUp(slot, CANNOT_SUPPLY + "position " + missingPosition + " is no longer stored. The standby " +
+            "continues automatically if it lacks no frame, the market is a plain stream, or a snapshot covers the gap. " +
+            "Otherwise, store a snapshot");
     }
 
     /** Fails the catch-up at unreadable entries that end at a position. The standby continues as if they had been deleted. */
@@ -262,7 +266,14 @@ public final class StandbyFeed
 
     void onCatchUpFailed(final String reason, final RuntimeException cause)
     {
-        market.reject(slot, "catch-up needs entries that the local journal cannot supply: " + reason, cause);
+        if (cause instanceof EntryRetiredException)
+        {
+            market.postponeCatchUp(slot, "retention has overtaken the catch-up, which starts again");
+        }
+        else
+        {
+            market.reject(slot, CANNOT_SUPPLY + reason, cause);
+        }
     }
 
     /** Handles an entry fetched from the standby. Returns false under back pressure. */

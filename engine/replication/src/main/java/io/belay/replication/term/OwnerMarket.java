@@ -205,6 +205,12 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     }
 
     @Override
+    public void postponeCatchUp(final ReplicaSlot slot, final String reason)
+    {
+        reports.postponeCatchUp(slot, reason);
+    }
+
+    @Override
     public void onStandbyReachable()
     {
         if (!isIdle())

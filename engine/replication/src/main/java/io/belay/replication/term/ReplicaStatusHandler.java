@@ -238,6 +238,19 @@ public final class ReplicaStatusHandler
         endSession(slot, slot.retryTimeNs(node.nanoTime(), node.config().retryIntervalNs()));
     }
 
+    /** Ends the standby's session for a reason that normally passes. The market shows it as its problem until then. */
+    void postponeCatchUp(final ReplicaSlot slot, final String reason)
+    {
+        final String text = "standby " + quorum.standby().link().standbyName + ": " + reason;
+        if (!text.equals(market.problem()))
+        {
+            market.problem(text);
+            market.reportCondition(text, true);
+        }
+
+        endSession(slot, slot.retryTimeNs(node.nanoTime(), node.config().retryIntervalNs()));
+    }
+
     private void endSession(final ReplicaSlot slot, final long retryTimeNs)
     {
         if (slot == quorum.local())

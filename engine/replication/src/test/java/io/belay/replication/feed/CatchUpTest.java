@@ -16,6 +16,7 @@ import io.belay.replication.JournalAgent;
 import io.belay.replication.Pipe;
 import io.belay.replication.TestCluster;
 import io.belay.replication.TestEntries;
+import io.belay.replication.log.Notice;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.repair.EntryBundleDecoder;
 import io.belay.sbe.wal.FeatureHeartbeatEncoder;
@@ -54,6 +55,7 @@ class CatchUpTest
 
         assertNotEquals(OwnerState.LIVE, cluster.view.state());
         assertTrue(cluster.view.problem().contains("position 1 is no longer stored"), cluster.view.problem());
+        assertEquals(List.of(), cluster.errors.stream().filter((error) -> !(error instanceof Notice)).toList());
     }
 
     @Test
