@@ -280,6 +280,6 @@ public final class OfflineRepair
     private void onRepaired(final String problem)
     {
         repairedCount++;
-        log.accept("repaired: " + problem);
+        log.accept("found and repaired: " + problem);
     }
 }

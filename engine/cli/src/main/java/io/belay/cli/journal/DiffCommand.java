@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 import io.belay.cli.journal.diff.Diff;
 import io.belay.cli.journal.diff.DiffSide;
@@ -163,7 +164,9 @@ public final class DiffCommand extends JournalCommand
         final Output output, final PrintWriter notes)
     {
         final Line line = format.newLine();
-        line.lead("result", !divergences.isEmpty() ? "different" : isNothingCompared(diff) ? "apart" : "same");
+        final boolean isCorrupt = Stream.of(a, b).anyMatch((side) -> null != side.journalEnd() && side.journalEnd().isLoss());
+        line.lead("result",
+            !divergences.isEmpty() ? "different" : isNothingCompared(diff) ? "apart" : isCorrupt ? "corrupt" : "same");
         line.number("markets", diff.marketIds().size());
         line.number("different", divergences.size());
         line.number("compared", diff.comparedMarkets());
