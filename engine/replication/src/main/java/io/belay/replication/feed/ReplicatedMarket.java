@@ -41,8 +41,11 @@ public interface ReplicatedMarket
      */
     void reject(ReplicaSlot slot, String reason, RuntimeException cause);
 
-    /** Like {@link #reject}, for a reason that is no error, such as a new standby that needs a snapshot first. */
-    void postponeCatchUp(ReplicaSlot slot, String reason);
+    /** Like {@link #reject}, for an expected reason, such as a new standby that needs a snapshot first. */
+    default void postponeCatchUp(final ReplicaSlot slot, final String reason)
+    {
+        reject(slot, reason, null);
+    }
 
     /** Called when the standby's node becomes reachable, or has restarted. */
     void onStandbyReachable();
