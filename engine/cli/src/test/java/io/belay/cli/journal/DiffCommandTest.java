@@ -124,7 +124,9 @@ class DiffCommandTest
         assertEquals(3, run.exitCode(), run.err());
         assertTrue(run.err().contains("diff: corrupt: " + file + ": offset "), run.err());
         assertTrue(run.lines().get(0).contains(" missing position=2 what=\"only A has this position\" "), run.out());
-        assertTrue(diff("--common").out().startsWith("corrupt "));
+
+        final String withItself = CommandRun.of(new DiffCommand(), directoryB, directoryB).out();
+        assertTrue(withItself.startsWith("corrupt "), withItself);
     }
 
     @Test
