@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -31,8 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Captures the packets of an {@link AllStreamsWorkload}, in a network namespace where nothing else runs. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -118,16 +116,8 @@ class PacketCaptureTest
         assertEquals(4, Collections.frequency(isMarkedByStream.values(), true), "requests, WAL, snapshots, reader");
     }
 
-    /** The first two cover embedded and separate drivers, with shared and dedicated threads. A soak run adds the others. */
-    static Stream<Arguments> drivers()
-    {
-        return Stream.of(Arguments.of("frugal", "true"), Arguments.of("low-latency", "false"),
-            Arguments.of("frugal", "false"), Arguments.of("dev", "false"), Arguments.of("throughput", "false"))
-            .limit(Boolean.getBoolean("belay.test.soak") ? Long.MAX_VALUE : 2);
-    }
-
     @ParameterizedTest
-    @MethodSource("drivers")
+    @CsvSource({"frugal,false", "frugal,true", "dev,false", "throughput,false", "low-latency,false"})
     void shouldCaptureNoFramesOrPlaintextOnEncryptedLinks(final String profile, final String isEmbedded) throws IOException
     {
         final List<ByteBuffer> datagrams = datagramsOf(profile, isEmbedded, SecretFile.newSecret());
