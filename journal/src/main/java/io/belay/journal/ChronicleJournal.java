@@ -81,6 +81,7 @@ public final class ChronicleJournal implements Journal
     private final Markets markets;
     private final CyclePreparer preparer;
     private final CycleWriter writer;
+    private final IoThreadSync background;
     private final Retention retention;
     private final EpochTrimmer trimmer;
     private final EntryHolder sharedHolder;
@@ -138,7 +139,8 @@ public final class ChronicleJournal implements Journal
             listener,
             clock.wall(),
             (ex) -> fail("housekeeping", ex));
-        parts = List.of(config, catalog, sealer, disk);
+        background = new IoThreadSync(this, writer, clock.monotonic());
+        parts = List.of(background, config, catalog, sealer, disk);
     }
 
     /**
@@ -418,6 +420,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public void sync()
     {
+        background.drain();
         checkWritable();
         assert durableSequence <= appendedSequence :
             "durable sequence " + durableSequence + " is above the last one appended, " + appendedSequence;
@@ -436,11 +439,21 @@ public final class ChronicleJournal implements Journal
             throw fail("sync", ex);
         }
 
-        durableBytes = writer.writtenBytes();
+        onDurable(appendedSequence, writer.writtenBytes(), System.nanoTime() - startNs);
         isRolling = false;
-        durableSequence = appendedSequence;
-        listener.onSync(appendedSequence, System.nanoTime() - startNs);
         trimmer.confirmNext(markets);
+    }
+
+    void onDurable(final long sequence, final int fileBytes, final long durationNs)
+    {
+        durableBytes = fileBytes;
+        durableSequence = sequence;
+        listener.onSync(sequence, durationNs);
+    }
+
+    int durableBytes()
+    {
+        return durableBytes;
     }
 
     private void checkWritable()

@@ -111,6 +111,16 @@ public final class MemoryJournal implements Journal
     @Override
     public void sync()
     {
+        syncUpTo(appendedSequence());
+    }
+
+    /**
+     * Like {@link #sync()}, but simulates an fsync during which more entries were appended.
+     *
+     * @param sequence the last entry that becomes durable.
+     */
+    public void syncUpTo(final long sequence)
+    {
         checkWritable();
         if (failsNextSync)
         {
@@ -118,7 +128,7 @@ public final class MemoryJournal implements Journal
             throw failure;
         }
 
-        durableSequence = appendedSequence();
+        durableSequence = Math.max(durableSequence, Math.min(sequence, appendedSequence()));
     }
 
     private void checkWritable()

@@ -268,6 +268,11 @@ final class SimNode
         followed.clear();
         journal = replication.journal();
         owner = replication.owner();
+        if (world.seed() >= SimIoThread.FIRST_SEED)
+        {
+            journal.enableBackgroundSync(new SimIoThread(world, disk.journal()), () -> { });
+        }
+
         if (world.mix().storesSnapshots())
         {
             snapshots = new SimSnapshots(world, this);

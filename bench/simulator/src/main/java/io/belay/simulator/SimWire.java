@@ -191,6 +191,7 @@ final class SimWire
             final Opened last = replica.followed.put(state.marketId(), session);
             Property.S6.check(null == last || session.epoch > last.epoch || session.equals(last),
                 () -> replica + " follows " + session + " after " + last);
+            assertStatedPositionIsDurable(replica);
         }
         else if (StateReason.GAP == state.reason())
         {
@@ -201,6 +202,15 @@ final class SimWire
                 (world.isLossy() && (null == session || session.ownerNodeId != replica.nodeId)),
                 () -> replica + " reports a gap although no entry was lost");
         }
+    }
+
+    /** A failed fsync ends the session, and the frames of a batch that a full disk has torn are fsynced after the match. */
+    private void assertStatedPositionIsDurable(final SimNode replica)
+    {
+        final long position = state.position();
+        final long durable = state.durablePosition();
+        Property.S2.check(position <= durable || replica.disk.isFailing() || Mix.BATCHES == world.mix(),
+            () -> replica + " opens a session at position " + position + ", but its last durable position is " + durable);
     }
 
     /** Checks what replicas and owners consider committed, which is what they publish to readers and status. */

@@ -62,6 +62,13 @@ class RandomWorldsTest
         check(mix);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"TWO_WAY", "DAMAGED_DISKS", "CHANGES", "SNAPSHOTS", "SPARES", "BATCHES", "LEASES"})
+    void shouldSatisfyAllInvariantsWithAnIoThread(final Mix mix)
+    {
+        LongStream.range(FIRST_SEED, FIRST_SEED + SEED_COUNT).forEach((seed) -> simulate(SimIoThread.FIRST_SEED + seed, mix));
+    }
+
     private static void check(final Mix mix)
     {
         final boolean checksCoverage = SEED_COUNT > 1;

@@ -29,7 +29,7 @@ record SlowStandbyPart(Duration duration) implements Part<LinkedPair>
     private static final int RATE = 500;
     private static final int WRITE_DELAY_US = 1_500_000;
     /** The thread that writes the journal has one of these names, depending on the profile. */
-    private static final Set<String> JOURNAL_THREADS = Set.of("belay-journal", "belay-node");
+    private static final Set<String> JOURNAL_THREADS = Set.of("belay-journal", "belay-io", "belay-node");
 
     @Override
     public String name()

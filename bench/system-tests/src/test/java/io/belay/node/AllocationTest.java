@@ -62,7 +62,7 @@ class AllocationTest
         for (final long id : threads.getAllThreadIds())
         {
             final var info = threads.getThreadInfo(id);
-            if (null != info && info.getThreadName().matches("belay-(owner|journal|node|owner-stand-in)"))
+            if (null != info && info.getThreadName().matches("belay-(owner|journal|io|node|owner-stand-in)"))
             {
                 agents.put(id, info.getThreadName());
             }
@@ -89,7 +89,7 @@ class AllocationTest
             final Market market = client.market(BTC);
             final Map<Long, String> agents = agents();
             agents.keySet().removeAll(ofSharedCluster.keySet());
-            assertEquals(4, agents.size(), agents::toString);
+            assertEquals(6, agents.size(), agents::toString);
             final long[] ids = agents.keySet().stream().mapToLong(Long::longValue).toArray();
 
             // Class loading, compilation and buffer growth allocate once. Repeat until each agent has had a round without

@@ -62,6 +62,8 @@ public final class NodeCounters
             "heap bytes allocated by the owner agent's thread; 0 if the JVM does not measure this"),
         JOURNAL_ALLOCATED(21, "allocated-bytes-of-journal-thread", "journalAllocatedBytes", Unit.TOTAL,
             "heap bytes allocated by the journal agent's thread, which is also the owner agent's with SHARED threading"),
+        BACKGROUND_FORCES(160, "background-forces", "journal.backgroundForces", Unit.TOTAL,
+            "fsyncs of the journal that were passed to the I/O thread because of a backlog"),
         BLOCKED_TASKS(120, "blocked-tasks", "blockedTasks", Unit.COUNT, "background tasks that are blocked"),
         JOURNAL_EXPIRED_BYTES(121, "journal-expired-bytes", "journal.expiredBytes", Unit.COUNT,
             "size of the journal files that exceed the retention limits and have not been deleted"),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import io.belay.journal.SnapshotHead;
+import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.replica.ReplicaCore;
@@ -112,6 +113,23 @@ public final class JournalAgent implements Agent
         {
             acks.announceReadLeases();
         }
+    }
+
+    /**
+     * Lets the journal's I/O thread do the fsyncs of a backlog. Must be called before the agent starts.
+     *
+     * @param wakeUp wakes this agent's thread. Another thread calls it.
+     */
+    public void enableBackgroundSync(final BackgroundSync background, final Runnable wakeUp)
+    {
+        background.enable(wakeUp);
+        core.enableBackgroundSync(background);
+    }
+
+    /** Returns the number of fsyncs that were passed to the I/O thread. */
+    public long backgroundSyncCount()
+    {
+        return core.backgroundSyncCount();
     }
 
     void announceRepair()
@@ -227,11 +245,6 @@ public final class JournalAgent implements Agent
     @Override
     public void onClose()
     {
-        if (isSyncDue)
-        {
-            core.endOfPoll(); // Entries that were acknowledged early must be fsynced unless the process crashes.
-        }
-
         core.close();
         for (final Inbound inbound : inbounds)
         {

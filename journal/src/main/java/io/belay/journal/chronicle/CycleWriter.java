@@ -33,6 +33,28 @@ public interface CycleWriter extends AutoCloseable
     /** Blocks until everything written so far is fsynced, including the directory entry of a new file. */
     void fsync() throws IOException;
 
+    /** Starts the thread that {@link #startFsync} needs, if it is supported. The action runs after each of its writes. */
+    default void startIoThread(final Runnable onCompletion)
+    {
+    }
+
+    /** Starts an fsync of everything written so far on the I/O thread. Returns false if only {@link #fsync} can do it. */
+    default boolean startFsync() throws IOException
+    {
+        return false;
+    }
+
+    /** Returns whether the fsync that was started last has completed. */
+    default boolean pollFsync(final boolean shouldBlock) throws IOException
+    {
+        throw new IllegalStateException("no fsync has been started");
+    }
+
+    /** Records a sequence that has become durable after later entries were written. */
+    default void onDurable(final long sequence)
+    {
+    }
+
     /** Writes the end-of-file marker to the current file and blocks until it is fsynced. No writes are allowed afterwards. */
     void seal() throws IOException;
 

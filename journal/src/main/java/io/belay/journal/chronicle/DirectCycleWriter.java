@@ -16,6 +16,7 @@ import io.belay.journal.disk.WriteThroughFile;
 import io.belay.wire.Crc32c;
 import io.belay.wire.FrameBatch;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -31,13 +32,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   stage     |== written ===|== new =======|= new |zeros  |
  *              ^ stageOffset                        ^ endOffset
  * </pre>
+ * Under a backlog, the {@link IoThread} writes the stage while the next batch is collected in a second one, which starts with a
+ * copy of the partial block. Consecutive writes share that block, so each waits for the previous one.
  */
 final class DirectCycleWriter implements CycleWriter
 {
     private static final int WORD = Integer.BYTES;
     private static final int STAGE_BYTES_MIN = 1 << 20;
     /** Copying these is faster than setMemory, which on JDK 17 leaves compiled code and may fill a byte at a time. */
-    private static final byte[] ZEROS = new byte[WriteThroughFile.BLOCK_MAX];
+    private static final byte[] ZEROS = new byte[WriteThroughFile.BLOCK_MAX + WORD];
 
     private final Path directory;
     private final Disk disk;
@@ -47,15 +50,21 @@ final class DirectCycleWriter implements CycleWriter
     private final int cycleBytes;
     private final int block;
     private final byte[] preamble;
-    private final ByteBuffer stageBytes;
     private final UnsafeBuffer stage;
     private final Crc32c crc = new Crc32c();
     private final CycleHeader header = new CycleHeader();
+    private ByteBuffer stageBytes;
+    private ByteBuffer otherStageBytes;
+    private IoThread ioThread;
+    /** The number of the I/O thread's write that completes the fsync in progress. */
+    private long fsyncWrite;
     private WriteThroughFile current;
     private int cycle;
     private int stageOffset;
     private int endOffset;
+    /** The end of the bytes that have been written, or submitted to the I/O thread. */
     private int writtenOffset;
+    private int lastEnvelopeOffset;
     private int fsyncedCycle;
 
     /** Creates a writer for a directory that has no cycle file but a prepared next file. The first call must be a roll. */
@@ -79,7 +88,10 @@ final class DirectCycleWriter implements CycleWriter
         // An empty stage must always fit one partly written block, one entry and the end-of-file marker.
         final int minLength = preamble.length + Envelope.alignedLength(config.entryBytesMax()) + 3 * block;
         final int length = BitUtil.align(Math.max(STAGE_BYTES_MIN, minLength), block);
-        stageBytes = null == cache ? WriteThroughFile.alignedBuffer(length, block) : WriteThroughFile.contiguousBuffer(length);
+        final ByteBuffer stages =
+            null == cache ? WriteThroughFile.alignedBuffer(2 * length, block) : WriteThroughFile.contiguousBuffer(2 * length);
+        stageBytes = stages.slice(0, length);
+        otherStageBytes = stages.slice(length, length);
         stage = new UnsafeBuffer(stageBytes);
     }
 
@@ -94,6 +106,7 @@ final class DirectCycleWriter implements CycleWriter
         final int formatVersion, final int nextCycle, final long firstSequence, final long synced, final long createdMs)
         throws IOException
     {
+        drain();
         final WriteThroughFile next = preparer.takeOpen(CycleName.file(directory, nextCycle));
         if (null == next)
         {
@@ -137,22 +150,100 @@ final class DirectCycleWriter implements CycleWriter
     {
         evictWrittenBlocks();
         final int entryLength = Envelope.alignedLength(length);
-        if (endOffset - stageOffset + WORD + entryLength + WORD > stage.capacity())
+        if (endOffset - stageOffset + WORD + entryLength + 2 * WORD > stage.capacity())
         {
-            writeStage();
-            evictWrittenBlocks();
+            emptyStage();
         }
 
         final int at = endOffset - stageOffset;
         stage.putInt(at, entryLength, ByteOrder.LITTLE_ENDIAN);
+        lastEnvelopeOffset = endOffset + WORD;
         endOffset += WORD + entryLength;
 
         return at + WORD;
     }
 
+    private void emptyStage() throws IOException
+    {
+        if (null == ioThread)
+        {
+            writeStage();
+            evictWrittenBlocks();
+        }
+        else
+        {
+            submitStage();
+        }
+    }
+
+    @Override
+    public void startIoThread(final Runnable onCompletion)
+    {
+        ioThread = new IoThread(disk, cache, onCompletion);
+    }
+
+    @Override
+    public boolean startFsync() throws IOException
+    {
+        if (null == ioThread || fsyncedCycle != cycle)
+        {
+            return false;
+        }
+
+        fsyncWrite = submitStage();
+
+        return true;
+    }
+
+    /** Passes the stage to the I/O thread, and continues in the other one. Returns the number of the write. */
+    private long submitStage() throws IOException
+    {
+        final ByteBuffer submitted = stageBytes;
+        final int fullBlockBytes = (endOffset - stageOffset) & -block;
+        final long number = ioThread.submit(current, submitted.clear().limit(padStage()), stageOffset, fullBlockBytes);
+        stageBytes = otherStageBytes.clear();
+        otherStageBytes = submitted;
+        stageOffset += fullBlockBytes;
+        writtenOffset = endOffset;
+        stage.getBytes(fullBlockBytes, stageBytes, 0, endOffset - stageOffset);
+        stage.wrap(stageBytes);
+
+        return number;
+    }
+
+    @Override
+    public boolean pollFsync(final boolean shouldBlock) throws IOException
+    {
+        if (shouldBlock)
+        {
+            ioThread.await(fsyncWrite);
+        }
+
+        return ioThread.isComplete(fsyncWrite);
+    }
+
+    /** Without this, the next write would not prove to recovery that the previous one was fsynced. */
+    @Override
+    public void onDurable(final long sequence)
+    {
+        if (endOffset > writtenOffset)
+        {
+            Envelope.updateSynced(stage, lastEnvelopeOffset - stageOffset, sequence, crc);
+        }
+    }
+
+    private void drain() throws IOException
+    {
+        if (null != ioThread)
+        {
+            ioThread.drain();
+        }
+    }
+
     @Override
     public void fsync() throws IOException
     {
+        drain();
         if (endOffset > writtenOffset)
         {
             writeStage();
@@ -195,11 +286,14 @@ final class DirectCycleWriter implements CycleWriter
         }
     }
 
-    /** Clears the rest of the last block, and returns the length of the stage including that block. */
+    /**
+     * Clears the rest of the last block, and returns the length of the stage including that block. Unless the file ends first, at
+     * least one word is cleared, so that a reader stops there whatever the file contained before.
+     */
     private int padStage()
     {
         final int used = endOffset - stageOffset;
-        final int length = BitUtil.align(used, block);
+        final int length = Math.min(BitUtil.align(used + WORD, block), BitUtil.align(cycleBytes, block) - stageOffset);
         stage.putBytes(used, ZEROS, 0, length - used);
 
         return length;
@@ -213,8 +307,9 @@ final class DirectCycleWriter implements CycleWriter
             evictWrittenBlocks();
             stage.putInt(endOffset - stageOffset, CycleCursor.END_OF_DATA, ByteOrder.LITTLE_ENDIAN);
             endOffset += WORD;
-            endOffset = stageOffset + padStage(); // Completes the last block.
             writeStage();
+            endOffset = BitUtil.align(endOffset, block); // Completes the last block.
+            writtenOffset = endOffset;
             evictWrittenBlocks();
             current.close();
         }
@@ -248,6 +343,7 @@ final class DirectCycleWriter implements CycleWriter
     @Override
     public void close()
     {
+        CloseHelper.close(ioThread);
         if (null != current)
         {
             current.close();

@@ -85,6 +85,12 @@ public final class Envelope
         encodeHeader(target, offset, sequence, synced, batch.frameLength(), crc);
     }
 
+    /** Changes the last fsynced sequence in an encoded envelope. */
+    public static void updateSynced(final MutableDirectBuffer target, final int offset, final long synced, final Crc32c crc)
+    {
+        encodeHeader(target, offset, sequence(target, offset), synced, length(target, offset), crc);
+    }
+
     /** Clears a whole int, so the message must be written afterwards. */
     private static void clearPadding(final MutableDirectBuffer target, final int offset, final int length)
     {

@@ -1,7 +1,6 @@
 package io.belay.journal.disk;
 
 import com.sun.nio.file.ExtendedOpenOption;
-import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -50,7 +49,9 @@ public final class WriteThroughFile implements AutoCloseable
      */
     public static ByteBuffer contiguousBuffer(final int length)
     {
-        return alignedBuffer(BitUtil.align(length, HUGE_PAGE_BYTES), HUGE_PAGE_BYTES).limit(length).slice();
+        final ByteBuffer memory = ByteBuffer.allocateDirect(Math.max(length, HUGE_PAGE_BYTES) + HUGE_PAGE_BYTES);
+
+        return memory.slice(HUGE_PAGE_BYTES - memory.alignmentOffset(0, HUGE_PAGE_BYTES), length);
     }
 
     /**

@@ -115,6 +115,7 @@ public final class NodeGauges implements AutoCloseable
         set(NodeField.JOURNAL_WAITS, isWaiting ? 1 : 0);
         set(NodeField.JOURNAL_BYTES, sink.appliedBytes());
         set(NodeField.FORCES, fsyncTimes.count());
+        set(NodeField.BACKGROUND_FORCES, agent.backgroundSyncCount());
         set(NodeField.JOURNAL_ALLOCATED, journalAllocation.bytes());
         if (second.isOver())
         {

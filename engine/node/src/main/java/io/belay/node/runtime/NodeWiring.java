@@ -25,6 +25,8 @@ import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.StoredSnapshot;
 import io.belay.journal.internal.NewestSnapshotFile;
+import io.belay.journal.internal.access.BackgroundSync;
+import io.belay.journal.internal.access.JournalParts;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
@@ -503,6 +505,7 @@ public final class NodeWiring implements AutoCloseable
 
     private void startAll(final NodeReportAgent reports, final NodeEventLog eventLog)
     {
+        replication.journal().enableBackgroundSync(JournalParts.get(journal, BackgroundSync.class), sleepers.journal()::wake);
         final Agent gaugedJournal = new GaugedAgent(replication.journal(), nanoClock, journalGauges);
         final Agent gaugedOwner = new GaugedAgent(ownerWithGroupCommit(), nanoClock, ownerGauges);
         final Agent snapshots = tasks.watchThread("snapshots", snapshotsAndReaders());

@@ -421,7 +421,7 @@ public final class SharedMarketStates
     }
 
     /**
-     * Records that the journal agent has fsynced everything that it received. Called in each of its duty cycles, so that a
+     * Records that the journal agent is not blocked by a write to the disk. Called in each of its duty cycles, so that a
      * stalled disk can be detected.
      */
     public void onJournalCycle()

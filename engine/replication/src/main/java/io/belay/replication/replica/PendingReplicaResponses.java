@@ -55,6 +55,20 @@ final class PendingReplicaResponses
         }
     }
 
+    /** Returns whether a queued status message could report entries that are not fsynced. */
+    boolean hasStatusOfUnsyncedMarket()
+    {
+        boolean isFound = false;
+        for (int i = pendingMarkets.size(); i > 0; i--) // Rotates the queue, because an iterator would be allocated.
+        {
+            final ReplicaMarket market = pendingMarkets.pollFirst();
+            isFound |= StateReason.NULL_VAL != market.pendingStatusReason && (market.dirty || market.isSubmitted);
+            pendingMarkets.addLast(market);
+        }
+
+        return isFound;
+    }
+
     /** Sends a rejection without queueing it. If it is lost, the owner repeats its request. */
     void reject(final ReplicaMarket market, final ReplicaResponse replicaResponse)
     {

@@ -5,6 +5,7 @@ import io.belay.journal.EntryOrder;
 import io.belay.journal.HeapLayout;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
+import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.replication.FrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.ReplicationException;
@@ -23,7 +24,6 @@ import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.ArrayDeque;
 import java.util.function.BiConsumer;
 
 /**
@@ -45,7 +45,7 @@ public final class ReplicaCore
     private final Long2ObjectHashMap<ReplicaMarket> markets = new Long2ObjectHashMap<>();
     private final OwnerValidator ownerValidator;
     private final PendingReplicaResponses pendingResponses;
-    private final ArrayDeque<ReplicaMarket> dirty = new ArrayDeque<>();
+    private final UnsyncedMarkets unsynced;
     private final Int2IntCounterMap heartbeatCounts = new Int2IntCounterMap(0);
     private final ReplicaJournalWriter writer;
     private final TailSender tailSender;
@@ -71,11 +71,25 @@ public final class ReplicaCore
         final BiConsumer<ReplicaMarket, RuntimeException> onFailed =
             (market, cause) -> breakSession(market, ResponseCode.SERVER_INTERNAL, cause);
         writer = new ReplicaJournalWriter(sink, errorHandler, onFailed);
+        unsynced = new UnsyncedMarkets(writer, pendingResponses);
         tailSender = new TailSender(sink, output, onFailed);
+    }
+
+    /** Lets the fsyncs of a backlog run in the background. They must cover the journal behind the sink. */
+    public void enableBackgroundSync(final BackgroundSync background)
+    {
+        unsynced.enable(background);
+    }
+
+    /** Returns the number of fsyncs that were started in the background. */
+    public long backgroundSyncCount()
+    {
+        return unsynced.backgroundCount();
     }
 
     public void close()
     {
+        unsynced.drain(); // Entries that were acknowledged early must be fsynced unless the process crashes.
         tailSender.close();
     }
 
@@ -286,7 +300,7 @@ public final class ReplicaCore
         else if ((!head.isOfEntries() || common == history.lastPosition() || writer.supersede(market, common, commonTxid)) &&
             writer.rebase(market, head))
         {
-            markDirty(market);
+            unsynced.add(market);
             if (market.state().canTransitionTo(ReplicaState.BROKEN))
             {
                 market.transitionTo(ReplicaState.BROKEN);
@@ -343,7 +357,7 @@ public final class ReplicaCore
             market.sharedStateWriter.onRemoteOwnerMatched();
         }
 
-        markDirty(market);
+        unsynced.add(market);
     }
 
     /** Handles an entry or a batch of frames whose structure has been validated. */
@@ -406,7 +420,7 @@ public final class ReplicaCore
         else if (isBatch(buffer, offset) ?
             writer.append(market, batch.wrap(buffer, offset)) : writer.append(market, buffer, offset, length))
         {
-            markDirty(market);
+            unsynced.add(market);
             pendingResponses.queueEarlyAck(market);
         }
     }
@@ -538,7 +552,7 @@ public final class ReplicaCore
     {
         if (ReplicaState.MATCHED == market.state() && promisedPosition <= market.history.lastPosition())
         {
-            markDirty(market);
+            unsynced.add(market);
         }
         else if (promisedPosition > 0)
         {
@@ -577,38 +591,11 @@ public final class ReplicaCore
 
     /**
      * Fsyncs the entries of this poll, once for all markets and owners, and queues an ack for each affected market. Returns the
-     * number of those markets.
+     * number of those markets. Under a backlog, this only starts the fsync, and a later call queues the acks.
      */
     public int endOfPoll()
     {
-        final int count = dirty.size();
-        if (0 == count)
-        {
-            return 0;
-        }
-
-        final RuntimeException failure = writer.sync();
-        ReplicaMarket market;
-        while (null != (market = dirty.pollFirst()))
-        {
-            market.dirty = false;
-            if (null == failure)
-            {
-                market.onDurable();
-            }
-
-            if (null == failure && ReplicaState.MATCHED == market.state())
-            {
-                pendingResponses.queueAck(market, ResponseCode.OK);
-            }
-            else if (null != failure && market.state().canTransitionTo(ReplicaState.BROKEN))
-            {
-                market.transitionTo(ReplicaState.BROKEN); // Also if just opened: the position in its status is not durable.
-                pendingResponses.queueAck(market, ResponseCode.SERVER_INTERNAL);
-            }
-        }
-
-        return count;
+        return unsynced.sync();
     }
 
     /** Sends pending tails, acks and status messages, as far as the streams accept them. */
@@ -626,15 +613,6 @@ public final class ReplicaCore
         }
 
         pendingResponses.queueAck(market, code);
-    }
-
-    private void markDirty(final ReplicaMarket market)
-    {
-        if (!market.dirty)
-        {
-            market.dirty = true;
-            dirty.addLast(market);
-        }
     }
 
     int nodeId()

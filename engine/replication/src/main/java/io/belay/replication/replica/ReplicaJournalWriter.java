@@ -30,6 +30,7 @@ final class ReplicaJournalWriter
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SupersededEncoder supersededEncoder = new SupersededEncoder();
     private boolean unsynced;
+    private boolean needsBlockingSync;
 
     ReplicaJournalWriter(
         final FrameSink sink, final ErrorHandler errorHandler, final BiConsumer<ReplicaMarket, RuntimeException> onFailed)
@@ -47,6 +48,7 @@ final class ReplicaJournalWriter
             sink.apply(buffer, offset, length);
             unsynced = true;
             final int templateId = Entry.templateId(buffer, offset);
+            needsBlockingSync |= changesEpochChain(templateId);
             if (Entry.EPOCH_ESTABLISHED == templateId || !Entry.takesPosition(templateId))
             {
                 market.publishEpochChain();
@@ -64,6 +66,17 @@ final class ReplicaJournalWriter
 
             return false;
         }
+    }
+
+    private static boolean changesEpochChain(final int templateId)
+    {
+        return Entry.EPOCH_START == templateId || Entry.EPOCH_ESTABLISHED == templateId || !Entry.takesPosition(templateId);
+    }
+
+    /** Returns whether an entry that changes an epoch chain has yet to be fsynced, or the last fsync has failed. */
+    boolean needsBlockingSync()
+    {
+        return needsBlockingSync;
     }
 
     /** Appends the next frames of a market. Returns false unless all were stored. */
@@ -129,11 +142,13 @@ final class ReplicaJournalWriter
         {
             sink.sync();
             unsynced = false;
+            needsBlockingSync = false;
 
             return null;
         }
         catch (final RuntimeException ex)
         {
+            needsBlockingSync = true;
             errorHandler.onError(ex);
 
             return ex;

@@ -50,6 +50,10 @@ public final class ReplicaMarket
     boolean isEarlyAckWanted;
     boolean isEarlyAckPending;
     boolean dirty;
+    /** Whether the market waits for the background fsync in progress, which covers the position and txid below. */
+    boolean isSubmitted;
+    private long submittedPosition;
+    private long submittedTxid;
     boolean queued;
     boolean isAckPending;
     ResponseCode ackCode = ResponseCode.OK;
@@ -121,6 +125,21 @@ public final class ReplicaMarket
         durableEpoch = history.lastEpoch();
         sharedStateWriter.publishDurable(history.lastPosition(), history.lastTxid(),
             Math.max(confirmedCommittedTxid, committedTxid()));
+    }
+
+    /** Records that a background fsync of all appended entries has started. */
+    void onSubmitted()
+    {
+        isSubmitted = true;
+        submittedPosition = history.lastPosition();
+        submittedTxid = history.lastTxid();
+    }
+
+    /** Records that the background fsync has completed. The entries that were appended in the meantime are not durable. */
+    void onSubmittedDurable()
+    {
+        sharedStateWriter.publishDurable(submittedPosition, submittedTxid,
+            Math.min(submittedTxid, Math.max(confirmedCommittedTxid, committedTxid())));
     }
 
     /**
