@@ -71,6 +71,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Moves the threads of an Aeron Cluster member to a network namespace. -->
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- Implements that idle strategy. -->
       <groupId>io.belay</groupId>
       <artifactId>belay-wake</artifactId>

@@ -44,6 +44,15 @@ public record Baseline(Path directory)
         }
     }
 
+    /** Records in each round if this build is not the release to which the target for the defaults refers. */
+    void identifyForDefaults(final Findings found, final int rounds)
+    {
+        if (!Files.exists(directory.resolve("lib/belay-client-0.3.0.jar")))
+        {
+            IntStream.rangeClosed(1, rounds).mapToObj(SpeedUps::otherDefaultsBaseline).forEach(found::add);
+        }
+    }
+
     /** Jars do not name their commit, but only one release has both the version 0.2.0 and a key-value store. */
     boolean isSpeedUpReference()
     {

@@ -10,6 +10,8 @@ import java.util.Random;
 
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.network.ReplicaNetwork;
+import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.PerRound;
@@ -17,6 +19,7 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.GoalBenchmark;
 import io.belay.bench.run.QuickDefault;
+import io.belay.node.cli.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,7 +28,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "compare",
-    description = "Compares Belay in its default configuration with this machine's floor (raw disk, network and shared memory " +
+    description = "Compares several configurations of Belay with this machine's floor (raw disk, network and shared memory " +
         "latency), an Aeron echo, two minimal replicated logs in plain Java, Aeron Cluster, BookKeeper and an earlier build. " +
         "Each system is warmed up until its JIT compilers are idle. The systems are then measured one at a time, while the " +
         "others are suspended.")
@@ -34,7 +37,8 @@ public final class CompareCommand extends GoalBenchmark
     private static final int ROUNDS = 10;
     private static final int QUICK_ROUNDS = 1;
 
-    @Option(names = "--core", description = "Measures only the systems and loads that the goals need.")
+    @Option(names = "--core", description = "Measures only the systems and loads that the goals need, or the systems " +
+        "that --only names.")
     private boolean isCore;
 
     @Option(names = "--baseline", paramLabel = "DIR",
@@ -62,7 +66,8 @@ public final class CompareCommand extends GoalBenchmark
         description = "Requests per second in the open loops; 0 for none. Default: ${DEFAULT-VALUE}.")
     private List<Integer> rates;
 
-    @Option(names = "--in-flight", paramLabel = "N,N", split = ",", defaultValue = "1,64,256",
+    @QuickDefault("1,64,256")
+    @Option(names = "--in-flight", paramLabel = "N,N", split = ",", defaultValue = "1,64,256,4096",
         description = "Numbers of requests in flight in the closed loops. Default: ${DEFAULT-VALUE}.")
     private List<Integer> inFlight;
 
@@ -77,7 +82,7 @@ public final class CompareCommand extends GoalBenchmark
 
     @Option(names = "--only", paramLabel = "NAME,NAME", split = ",",
         description = "Measures only these systems, for example belay,floor-disk,nio-pair. Default: all; --quick omits " +
-            "belay-held, aeron-echo and bookkeeper.")
+            "those that neither a goal nor the floor needs. aeron-cluster-N selects both of its thread layouts.")
     private List<String> only = new ArrayList<>();
 
     @Option(names = "--client-idle", paramLabel = "NAME", defaultValue = "wait",
@@ -89,12 +94,22 @@ public final class CompareCommand extends GoalBenchmark
         description = "Also measures Belay with this node setting, and reports the difference. May be repeated.")
     private List<String> variant = new ArrayList<>();
 
+    @Option(names = "--link", paramLabel = "NAME", defaultValue = "auto",
+        description = "Network between the replicas: namespaces, which needs root; loopback; or auto, which is namespaces " +
+            "where they are available. Default: ${DEFAULT-VALUE}.")
+    private String link;
+
+    @Option(names = "--mtu", paramLabel = "N", defaultValue = "1500",
+        description = "MTU of that network: 1500, 9000 or 65535, for datagrams of 1408, 8192 or 65440 bytes. Default: " +
+            "${DEFAULT-VALUE}.")
+    private int mtu;
+
     @Option(names = "--seed", paramLabel = "N", description = "Seed for the order of the systems in the first round. Default: " +
         "a random seed, which is printed.")
     private Long seed;
 
     @Override
-    protected int measure(final Findings found) throws IOException, InterruptedException
+    protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         if (0 == rounds) // As in earlier releases, 0 selects the default.
         {
@@ -102,24 +117,53 @@ public final class CompareCommand extends GoalBenchmark
         }
 
         Comparison.requirePositive(rounds, warmup, duration);
-        final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
-        final List<Contender> contenders = contenders(found.isQuick());
-        final Comparison comparison = new Comparison(found, warmup.ns());
-        found.announce(comparison.seconds(contenders, rounds));
-        found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
-            contenders.size(), rounds, chosenSeed, found.directory()));
-        Collections.shuffle(contenders, new Random(chosenSeed));
-        comparison.run(contenders, 1, rounds);
+        if (!List.of("auto", "namespaces", "loopback").contains(link))
+        {
+            throw new LoadException("--link is '" + link + "', but must be auto, namespaces or loopback");
+        }
+
+        try (ReplicaNetwork network = new ReplicaNetwork(mtu))
+        {
+            compare(found, network);
+            found.screen().line(LinkCheck.SETTING + ": " + network.text());
+        }
+
         if (null != baseline)
         {
             Baseline.in(baseline).identify(found, rounds);
+            Baseline.in(baseline).identifyForDefaults(found, rounds);
         }
 
         found.revise(FloorSum::added);
+        SystemSummary.lines(found.results()).forEach(found.screen()::line);
         VariantRatios.lines(found.results()).forEach(found.screen()::line);
         List.of(Goals.EARLY_ACK_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
 
         return conclude(found, rounds, new Goals(found.results()).rows());
+    }
+
+    private void compare(final Findings found, final ReplicaNetwork network)
+        throws RunException, IOException, InterruptedException
+    {
+        final long chosenSeed = null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed;
+        final List<Contender> contenders = contenders(found.isQuick(), network);
+        final Comparison comparison = new Comparison(found, warmup.ns());
+        found.announce(comparison.seconds(contenders, rounds));
+        found.screen().line(String.format(Locale.ROOT, "%d systems, %d rounds, seed %d, in %s",
+            contenders.size(), rounds, chosenSeed, found.directory()));
+        final String reason = "loopback".equals(link) ? null : network.createNamespaces();
+        if (null != reason)
+        {
+            if ("namespaces".equals(link))
+            {
+                throw new RunException(ExitCodes.PRECONDITION, reason);
+            }
+
+            found.screen().line("using loopback, because " + reason);
+        }
+
+        Collections.shuffle(contenders, new Random(chosenSeed));
+        comparison.run(contenders, 1, rounds);
     }
 
     /** Prints the median of a metric that has no row in the table of goals. */
@@ -134,20 +178,20 @@ public final class CompareCommand extends GoalBenchmark
         }
     }
 
-    private List<Contender> contenders(final boolean isQuick)
+    private List<Contender> contenders(final boolean isQuick, final ReplicaNetwork network)
     {
         final Contenders contenders =
-            new Contenders(system.settings(clientIdle, 1), new Loads(sizes, inFlight, rates, duration.ns()), isCore);
+            new Contenders(system.settings(clientIdle, 1), new Loads(sizes, inFlight, rates, duration.ns()), isCore, network);
         final List<Contender> all = contenders.all(clusterLevels);
         if (null != baseline)
         {
-            all.addAll(contenders.of(Baseline.in(baseline)));
+            all.addAll(contenders.configurations().of(Baseline.in(baseline)));
         }
 
         all.removeIf((each) -> each.plans().isEmpty());
         for (final String name : only)
         {
-            if (null == baseline && Contenders.BASELINE_SYSTEMS.contains(name))
+            if (null == baseline && (Contenders.SPEED_UP_SYSTEMS.contains(name) || Goals.BASELINE_DEFAULTS.equals(name)))
             {
                 throw new LoadException("--only: '" + name + "' needs --baseline DIR");
             }
@@ -160,7 +204,7 @@ public final class CompareCommand extends GoalBenchmark
         }
 
         all.removeIf((each) ->
-            only.isEmpty() ? isQuick && Contenders.SYSTEMS_NOT_IN_QUICK_RUN.contains(each.name()) : !only.contains(each.name()));
+            !isSelected(each.name(), isQuick));
         if (all.stream().anyMatch(Contenders::isPeer))
         {
             PeerCommand.jar(); // Fails early if the peers are not built.
@@ -168,9 +212,22 @@ public final class CompareCommand extends GoalBenchmark
 
         if (!variant.isEmpty())
         {
-            all.add(contenders.variant(variant));
+            all.add(contenders.configurations().variant(variant));
         }
 
         return all;
+    }
+
+    private boolean isSelected(final String name, final boolean isQuick)
+    {
+        if (!only.isEmpty())
+        {
+            return only.contains(name) || only.contains(name.replace(Goals.ONE_THREAD, ""));
+        }
+
+        final boolean hasNoGoal = Contenders.SYSTEMS_WITHOUT_GOAL.contains(name) ||
+            (Contenders.SPEED_UP_SYSTEMS.contains(name) && !Baseline.in(baseline).isSpeedUpReference());
+
+        return !(hasNoGoal && (isCore || isQuick));
     }
 }

@@ -1,5 +1,13 @@
 package io.belay.bench.compare;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
 import io.belay.bench.load.ChildResult;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
@@ -12,14 +20,6 @@ import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.system.BelayTarget;
 import org.agrona.CloseHelper;
-
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Keeps several systems running and applies each load to one system at a time, reversing the order every round. Both sides of a
@@ -121,6 +121,11 @@ final class Comparison
         sites.add(site);
         final LoadedSystem system = contender.starter().start(site, round);
         final String warmUp = warmUp(contender, site, system);
+        if (!found.isQuick())
+        {
+            system.reachSteadyState();
+        }
+
         site.pause();
 
         return new RunningContender(contender, site, system, warmUp);

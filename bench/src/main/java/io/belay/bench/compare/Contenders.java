@@ -10,6 +10,8 @@ import io.belay.bench.floor.FloorMain;
 import io.belay.bench.floor.PeerCommand;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.network.HostLink;
+import io.belay.bench.network.ReplicaNetwork;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LocalCluster;
@@ -26,22 +28,29 @@ import io.belay.driver.DriverProfile;
  * @param settings Belay's settings.
  * @param loads    the loads to apply.
  * @param isCore   whether systems get only the loads that {@link Goals#rows} needs.
+ * @param network  the network of Belay, the pairs and Aeron Cluster. The floors and BookKeeper use loopback.
  */
-record Contenders(BelaySettings settings, Loads loads, boolean isCore)
+record Contenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNetwork network)
 {
-    static final List<String> BASELINE_SYSTEMS = List.of(Goals.BASELINE, Goals.BASELINE_MARKETS, Goals.RELEASED_CLIENT);
-
     private static final String BOOKKEEPER = "bookkeeper";
-    private static final int RATE_IN_FLIGHT = 256;
 
-    /** Neither a goal nor the floor needs these systems, and startup dominates a system's time in a quick run. */
-    static final List<String> SYSTEMS_NOT_IN_QUICK_RUN = List.of(Goals.EARLY_ACK_SYSTEM, FloorMain.ECHO, BOOKKEEPER);
+    /** The systems for the targets that refer to release 4599dc31. */
+    static final List<String> SPEED_UP_SYSTEMS = List.of(Goals.BASELINE, Goals.BASELINE_MARKETS, Goals.RELEASED_CLIENT);
+    /** The systems that neither a goal nor the floor needs. */
+    static final List<String> SYSTEMS_WITHOUT_GOAL =
+        List.of(Goals.EARLY_ACK_SYSTEM, Goals.DEDICATED, Goals.NO_RETENTION, FloorMain.ECHO, BOOKKEEPER);
 
     /** Free disk space required for a system that retains everything it receives. */
     private static final long REQUIRED_FREE_BYTES = 6L << 30;
 
     /** Free disk space required for all systems together. It is checked at startup, when none has written much yet. */
     private static final long TOTAL_REQUIRED_FREE_BYTES = 16L << 30;
+
+    /** Creates the systems on loopback. */
+    Contenders(final BelaySettings settings, final Loads loads, final boolean isCore)
+    {
+        this(settings, loads, isCore, new ReplicaNetwork(HostLink.DEFAULT_MTU));
+    }
 
     /** Returns the disk, network and shared memory floors, each measured with one request in flight and at a fixed rate. */
     List<Contender> floors()
@@ -59,16 +68,18 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     /** Returns all systems that need no baseline. */
     List<Contender> all(final List<Integer> clusterLevels)
     {
-        final List<Contender> all = new ArrayList<>();
-        all.add(belay(Goals.BELAY, settings, belayPlans()));
-        all.add(belay(Goals.BELAY_MARKETS, settings.withMarkets(Goals.MANY_MARKETS), manyMarketsPlans()));
-        all.add(pair(Goals.PAIR, loads.withFirstOpenLoop(needed(loads.closedLoops(), 1))));
-        all.add(pair(Goals.KEEPING_PAIR, needed(loads.closedLoops(), 64, RATE_IN_FLIGHT)));
-        clusterLevels.forEach((level) -> all.add(peer(Goals.CLUSTER_PREFIX + level)));
+        final List<Contender> all = new ArrayList<>(configurations().all());
+        all.add(pair(Goals.PAIR, loads.withFirstOpenLoop(needed(1))));
+        all.add(pair(Goals.KEEPING_PAIR, needed(64, Goals.IN_FLIGHT, Goals.BACKLOG_IN_FLIGHT)));
+        for (final int level : clusterLevels)
+        {
+            all.add(onNetwork(peer(Goals.CLUSTER_PREFIX + level)));
+            all.add(onNetwork(peer(Goals.CLUSTER_PREFIX + level + Goals.ONE_THREAD)));
+        }
+
         if (!isCore)
         {
             all.addAll(floors());
-            all.add(belay(Goals.EARLY_ACK_SYSTEM, settings, List.of(loads.closed(1))));
             all.add(withDriver(FloorMain.ECHO, pollingProfile(), "yield", loads.closedLoops()));
             all.add(peer(BOOKKEEPER));
         }
@@ -76,16 +87,9 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         return all;
     }
 
-    /** Returns the systems that run the baseline's client: on the baseline's nodes, and on this build's. */
-    List<Contender> of(final Baseline baseline)
+    BelayContenders configurations()
     {
-        final List<LoadPlan> plans = needed(loads.all(), RATE_IN_FLIGHT);
-
-        return List.of(
-            belay(Goals.BASELINE, settings, plans, baseline.nodes(), baseline.client()),
-            belay(Goals.BASELINE_MARKETS, settings.withMarkets(Goals.MANY_MARKETS), manyMarketsPlans(),
-                baseline.nodes(), baseline.client()),
-            belay(Goals.RELEASED_CLIENT, settings, plans, JavaCommand.ofThisProcess(), baseline.client()));
+        return new BelayContenders(settings, loads, isCore, network);
     }
 
     static boolean isPeer(final Contender contender)
@@ -93,41 +97,27 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
         return contender.name().startsWith(Goals.CLUSTER_PREFIX) || BOOKKEEPER.equals(contender.name());
     }
 
-    /** Returns Belay with the same loads and additional node settings. */
-    Contender variant(final List<String> nodeLines)
-    {
-        return belay(Goals.VARIANT, settings.with(nodeLines), belayPlans());
-    }
-
+    /** Returns Belay on loopback, with exactly the given settings. */
     static Contender belay(final String name, final BelaySettings how, final List<LoadPlan> plans)
     {
-        return belay(name, how, plans, JavaCommand.ofThisProcess(), JavaCommand.ofThisProcess());
+        return new Contender(
+            name, plans, (site, round) -> new BelaySystem(site, how).loadInTurns(name, plans, JavaCommand.ofThisProcess()));
     }
 
-    private static Contender belay(
-        final String name, final BelaySettings how, final List<LoadPlan> plans, final JavaCommand nodes, final JavaCommand client)
+    private List<LoadPlan> needed(final Integer... coreInFlight)
     {
-        return new Contender(name, plans, (site, round) -> new BelaySystem(site, how).loadInTurns(name, plans, client), nodes);
-    }
-
-    private List<LoadPlan> belayPlans()
-    {
-        return isCore ? loads.withFirstOpenLoop(loads.closedLoops()) : loads.all();
-    }
-
-    private List<LoadPlan> manyMarketsPlans()
-    {
-        return List.of(loads.closed(RATE_IN_FLIGHT).over(Goals.MANY_MARKETS));
-    }
-
-    private List<LoadPlan> needed(final List<LoadPlan> plans, final Integer... coreInFlight)
-    {
-        return plans.stream().filter((plan) -> !isCore || List.of(coreInFlight).contains(plan.inFlight())).toList();
+        return isCore ? loads.closedLoops(coreInFlight) : loads.closedLoops();
     }
 
     private Contender pair(final String name, final List<LoadPlan> plans)
     {
-        return new Contender(name, plans, (site, round) -> withoutDriver(site, name, round, ""));
+        return onNetwork(new Contender(name, plans, (site, round) -> withoutDriver(site, name, round, "")));
+    }
+
+    private Contender onNetwork(final Contender contender)
+    {
+        return new Contender(contender.name(), contender.plans(),
+            (site, round) -> new LinkCheck(contender.starter().start(site, round), network));
     }
 
     /** Returns a driver profile that polls, because the echo processes send no wake-up signals. */
@@ -154,8 +144,10 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
     private LoadProcessHandle withoutDriver(final LocalCluster site, final String name, final int round,
         final String suffix) throws RunException
     {
-        return new LoadProcessHandle(site.processes(), name + suffix, floorCommand(),
-            site.processes().spec(name, round, FloorMain.DISK.equals(name) ? "yield" : "wait", loads.bytes(), Map.of()));
+        final String idle = FloorMain.DISK.equals(name) ? "yield" : "wait";
+
+        return new LoadProcessHandle(site.processes(), name + suffix, network.hosts().command(0, floorCommand()),
+            site.processes().spec(name, round, idle, loads.bytes(), network.hosts().asOptions()));
     }
 
     private static List<String> floorCommand()
@@ -165,9 +157,9 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore)
 
     private Contender peer(final String name)
     {
-        return new Contender(name, needed(loads.closedLoops(), RATE_IN_FLIGHT), (site, round) ->
+        return new Contender(name, needed(Goals.IN_FLIGHT), (site, round) ->
         {
-            final ChildSpec spec = site.processes().spec(name, round, "yield", loads.bytes(), Map.of());
+            final ChildSpec spec = site.processes().spec(name, round, "yield", loads.bytes(), network.hosts().asOptions());
             DiskSpaceCheck.require(Path.of(spec.data()), TOTAL_REQUIRED_FREE_BYTES);
 
             return new LoadProcessHandle(site.processes(), name, PeerCommand.pausable(PeerCommand.jar(), name), spec);

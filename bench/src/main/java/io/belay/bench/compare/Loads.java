@@ -35,6 +35,12 @@ record Loads(List<Integer> sizes, List<Integer> inFlight, List<Integer> rates, l
         return inFlight.stream().map(this::closed).toList();
     }
 
+    /** Returns those of the closed loops that have one of the given numbers in flight. */
+    List<LoadPlan> closedLoops(final Integer... counts)
+    {
+        return inFlight.stream().filter(List.of(counts)::contains).map(this::closed).toList();
+    }
+
     List<LoadPlan> withFirstOpenLoop(final List<LoadPlan> closedLoops)
     {
         return Stream.concat(closedLoops.stream(), openLoops().limit(1)).toList();

@@ -1,5 +1,6 @@
 package io.belay.bench.compare;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
@@ -17,6 +18,8 @@ import io.belay.support.text.TextTable;
  */
 final class VariantRatios
 {
+    private static final List<String> CONFIGURATIONS = List.of(Goals.DEFAULTS, Goals.NO_RETENTION, Goals.DEDICATED);
+
     private VariantRatios()
     {
     }
@@ -42,7 +45,10 @@ final class VariantRatios
         final TextTable<Row> table = new TextTable<>(Stream.of(
                 rows(results, "variant", Goals.VARIANT, Goals.BELAY),
                 rows(results, Goals.BELAY, Goals.BELAY, Goals.BASELINE),
-                rows(results, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE))
+                rows(results, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE),
+            rows(results, Goals.DEFAULTS, Goals.DEFAULTS, Goals.BASELINE_DEFAULTS),
+            CONFIGURATIONS.stream().flatMap((system) -> rows(results, system, system, Goals.BELAY).stream()).toList(),
+            againstClusters(results))
             .flatMap(List::stream).toList());
         table.left("", (row) -> row.label + " against " + row.base + ", " + row.load.text());
         table.left("", (row) -> row.cell("frames/s", Measurement::rate));
@@ -52,6 +58,22 @@ final class VariantRatios
         table.left("", (row) -> "rounds " + row.ratios(Measurement::rate).count());
 
         return table.rows().toList();
+    }
+
+    /** Compares each configuration with the layout of Aeron Cluster that is faster under the load. */
+    private static List<Row> againstClusters(final Results results)
+    {
+        final List<Row> rows = new ArrayList<>();
+        for (final Load load : results.measurements().stream().map(Measurement::load).distinct().toList())
+        {
+            Stream.of(2, 1, 0).flatMap((level) -> new Goals(results).clusterLayouts(level, load::equals).stream().limit(1))
+                .forEach((peer) -> Stream.concat(Stream.of(Goals.BELAY), CONFIGURATIONS.stream())
+                    .forEach((system) -> rows.add(new Row(results, system, system, peer, load))));
+        }
+
+        rows.removeIf((row) -> row.ratios(Measurement::rate).isEmpty());
+
+        return rows;
     }
 
     private static List<Row> rows(final Results results, final String label, final String system, final String base)

@@ -1,7 +1,6 @@
 package io.belay.bench.floor;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -18,7 +17,9 @@ import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.Target;
+import io.belay.bench.network.Hosts;
 import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LineProtocol;
 import io.belay.bench.result.Goals;
 import io.belay.journal.JournalConfig;
@@ -42,6 +43,7 @@ final class NioPair implements Target
 
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final int recordBytes;
+    private final Hosts hosts;
     private final CompletionListener listener;
     private final ByteBuffer batch = ByteBuffer.allocateDirect(BATCH_BYTES);
     private final ByteBuffer answer = ByteBuffer.allocateDirect(Long.BYTES);
@@ -60,6 +62,7 @@ final class NioPair implements Target
     NioPair(final ChildSpec spec, final CompletionListener listener)
     {
         this.listener = listener;
+        hosts = Hosts.of(spec.options());
         recordBytes = spec.bytesUpTo(BATCH_BYTES);
         final boolean keepsData = Goals.KEEPING_PAIR.equals(spec.system());
         final long fileBytes = spec.number("file.bytes", keepsData ? KEPT_FILE_BYTES : FILE_BYTES);
@@ -69,7 +72,7 @@ final class NioPair implements Target
             "one a side, " + (fileBytes >> 20) + " MiB, zero-filled in 4 KiB writes and synced before");
         settings.put("sync", "FileChannel.force(false) once a batch, both sides at the same time");
         settings.put("batch", "what has gathered, " + (BATCH_BYTES >> 10) + " KiB at most");
-        settings.put("network", "SocketChannel on loopback, TCP_NODELAY, direct buffers");
+        settings.put("network", "SocketChannel, TCP_NODELAY, direct buffers");
         settings.put("waiting", "standby blocks in read, owner until it has answered");
         start(Path.of(spec.data()), fileBytes, keepsData);
     }
@@ -79,14 +82,13 @@ final class NioPair implements Target
         try
         {
             DiskSpaceCheck.require(directory, 2 * fileBytes);
-            standby = LineProtocol.start("standby of the NIO pair", NioStandby.class, List.of(
-                directory.resolve("pair-standby.dat").toString(),
-                Long.toString(fileBytes),
-                Integer.toString(recordBytes),
-                Boolean.toString(keepsData)));
+            final List<String> command = JavaCommand.ofThisProcess().running(NioStandby.class, List.of(
+                directory.resolve("pair-standby.dat").toString(), Long.toString(fileBytes), Integer.toString(recordBytes),
+                Boolean.toString(keepsData), hosts.address(1)));
+            standby = LineProtocol.start("standby of the NIO pair", hosts.command(1, command));
             file = RecordStore.create(directory.resolve("pair-owner.dat"), fileBytes, keepsData);
             final int port = Integer.parseInt(LineProtocol.await(standby, ChildMain.READY, READY_TIMEOUT_NS));
-            socket = SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            socket = SocketChannel.open(new InetSocketAddress(hosts.address(1), port));
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
             socket.configureBlocking(false);
             answers = Selector.open();

@@ -1,7 +1,6 @@
 package io.belay.bench.floor;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -37,7 +36,8 @@ public final class NioStandby
     /**
      * Runs the standby.
      *
-     * @param args the file's path, the file length and the record length in bytes, and whether old records are retained.
+     * @param args the file's path, the file length and the record length in bytes, whether old records are retained, and the
+     *             address to listen on.
      */
     public static void main(final String[] args) throws InterruptedException
     {
@@ -49,7 +49,7 @@ public final class NioStandby
         try (RecordStore file = RecordStore.create(Path.of(args[0]), Long.parseLong(args[1]), Boolean.parseBoolean(args[3]));
             ServerSocketChannel server = ServerSocketChannel.open())
         {
-            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            server.bind(new InetSocketAddress(args[4], 0));
             System.out.println(ChildMain.READY + ((InetSocketAddress)server.getLocalAddress()).getPort());
             try (SocketChannel socket = server.accept())
             {

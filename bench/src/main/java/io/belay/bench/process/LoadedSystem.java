@@ -17,6 +17,11 @@ public interface LoadedSystem
     /** Runs a load to completion. Returns the measurement, or null if the plan is only a warm-up. */
     Measurement run(LoadPlan plan) throws RunException, IOException, InterruptedException;
 
+    /** Runs further load after the warm-up of a comparison, if the system's storage needs it to behave as in a long run. */
+    default void reachSteadyState() throws RunException, IOException, InterruptedException
+    {
+    }
+
     /** Runs this system's turn in a round of a comparison, and returns its measurements. Round 0 is the warm-up. */
     default List<Measurement> turn(final LoadPlan plan, final int round) throws RunException, IOException, InterruptedException
     {

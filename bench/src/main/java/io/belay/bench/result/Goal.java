@@ -44,7 +44,7 @@ public record Goal(
     /** Returns false if the target refers to another baseline than the one that was measured. It is then "unknown". */
     public boolean isApplicable()
     {
-        return !SpeedUps.NOT_APPLICABLE.equals(note);
+        return null == note || !note.startsWith(SpeedUps.NOT_APPLICABLE);
     }
 
     /** Returns this row with a different outcome and with the text added to its note. */

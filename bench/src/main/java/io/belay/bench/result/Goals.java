@@ -1,11 +1,14 @@
 package io.belay.bench.result;
 
-import java.util.List;
-import java.util.Locale;
-import java.util.function.ToDoubleFunction;
-
 import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The goals of {@code bench compare}.
@@ -21,8 +24,22 @@ public final class Goals
     /** Prefix of Aeron Cluster's system and metric names. */
     public static final String CLUSTER_PREFIX = "aeron-cluster-";
 
-    /** System name: Belay in its default configuration, to which the goals apply. */
+    /** Suffix of the system name of an Aeron Cluster with one thread per member. */
+    public static final String ONE_THREAD = "-one-thread";
+    /** System name: Belay. In {@code bench compare} its client batches, and retention is on. */
     public static final String BELAY = "belay";
+    /** System name: Belay with every setting of the nodes and the client at its default. */
+    public static final String DEFAULTS = "belay-defaults";
+    /** System name: the baseline with every setting at its default. */
+    public static final String BASELINE_DEFAULTS = "baseline-defaults";
+    /** System name: Belay without retention, in a run that outlasts the pool of zero-filled files. */
+    public static final String NO_RETENTION = "belay-no-retention";
+    /** System name: Belay with the profile and the thread layout that are the default on four or more CPUs. */
+    public static final String DEDICATED = "belay-dedicated";
+    /** The number of requests in flight to which most goals apply. */
+    public static final int IN_FLIGHT = 256;
+    /** The number of requests in flight at which the disk is the limit. */
+    public static final int BACKLOG_IN_FLIGHT = 4096;
     /** System name: Belay with a client that requests early acknowledgements. */
     public static final String EARLY_ACK_SYSTEM = "belay-held";
     /** Metric name: the median latency of early acknowledgements, in nanoseconds. */
@@ -60,8 +77,6 @@ public final class Goals
     /** Metric name: bytes that a replica reads from and writes to its device, per byte of payload. */
     public static final String DEVICE_BYTES = "device.bytes";
 
-    private static final String CLUSTER = CLUSTER_PREFIX + 1;
-    private static final String NO_DISK_CLUSTER = CLUSTER_PREFIX + 0;
     private static final String NO_BASELINE = "needs --baseline, and both systems in one round";
     private static final double OPEN_RATE = 5000;
     private static final double MB_PER_BYTE = 1e-6;
@@ -77,16 +92,17 @@ public final class Goals
     public List<Goal> rows()
     {
         return List.of(
-            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.35, 1.05)),
+            againstPeer("p50, 1 in flight, against the bare pair", PAIR, 1, Measurement::p50Ns, atMost(1.3, 1.05)),
             openLoopTailAgainstPair(),
-            againstPeer("frames/s, 256 in flight, against the pair that keeps its data", KEEPING_PAIR, 256, Measurement::rate,
-                atLeast(0.8, 1.3)),
-            againstPeer("frames/s, 64 in flight, against the pair that keeps its data", KEEPING_PAIR, 64, Measurement::rate,
-                atLeast(0.95, 1.3)),
-            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 1", CLUSTER, 256, Measurement::rate,
-                atLeast(1.8, 4)),
-            againstPeer("frames/s, 256 in flight, against Aeron Cluster at level 0", NO_DISK_CLUSTER, 256, Measurement::rate,
-                atLeast(0.55, 1)),
+            againstKeepingPair(IN_FLIGHT, atLeast(0.9, 1.3)),
+            againstKeepingPair(64, atLeast(0.9, 1.3)),
+            againstKeepingPair(BACKLOG_IN_FLIGHT, atLeast(0.9, 1.3)),
+            againstCluster(1, atLeast(3, 5)),
+            againstCluster(0, atLeast(1.5, 2.5)),
+            SpeedUps.defaultsGoal(results, "frames/s, 256 in flight, all settings at their defaults, against 0.3.0",
+                atLeast(1.2, 2), rateAt256(DEFAULTS).dividedBy(rateAt256(BASELINE_DEFAULTS)), NO_BASELINE),
+            ratio("frames/s, 256 in flight, encrypted against plain", atLeast(0.8, 0.95),
+                rateAt256(LinkGoals.ENCRYPTED), rateAt256(BELAY)),
             SpeedUps.goal(results, "frames/s, 256 in flight, released client, against the baseline", atLeast(1.4, 2.2),
                 rateAt256(RELEASED_CLIENT).dividedBy(rateAt256(BASELINE)), NO_BASELINE),
             SpeedUps.goal(results, "frames/s, 256 in flight, 1,000 markets, against the baseline", atLeast(1.5, 4),
@@ -97,6 +113,33 @@ public final class Goals
                 idleMegabytes(), "an idle node was not measured"),
             allocation("bytes allocated per append, the worst of client, owner and journal", ""),
             allocation("bytes allocated per append with 1,000 markets", BELAY_MARKETS + "."));
+    }
+
+    private Goal againstKeepingPair(final int inFlight, final Bounds bounds)
+    {
+        return againstPeer(String.format(Locale.ROOT, "frames/s, %,d in flight, against the pair that keeps its data", inFlight),
+            KEEPING_PAIR, inFlight, Measurement::rate, bounds);
+    }
+
+    private Goal againstCluster(final int level, final Bounds bounds)
+    {
+        final List<String> layouts = clusterLayouts(level, (load) -> isClosed(load, IN_FLIGHT));
+        final String best = layouts.isEmpty() ? CLUSTER_PREFIX + level : layouts.get(0);
+        final Goal goal = againstPeer(
+            "frames/s, 256 in flight, against Aeron Cluster at level " + level, best, IN_FLIGHT, Measurement::rate, bounds);
+
+        return 0 == goal.rounds() ? goal :
+            goal.noted(goal.met(), (1 == layouts.size() ? "the only layout measured is " : "the faster layout is ") + best);
+    }
+
+    /** Returns the systems of Aeron Cluster at a file sync level that ran a load, the one with the higher median rate first. */
+    public List<String> clusterLayouts(final int level, final Predicate<Load> load)
+    {
+        final ToDoubleFunction<String> rate = (system) -> PerRound.of(results.of(system, load), Measurement::rate).median();
+
+        return Stream.of(CLUSTER_PREFIX + level, CLUSTER_PREFIX + level + ONE_THREAD)
+            .filter((system) -> !Double.isNaN(rate.applyAsDouble(system)))
+            .sorted(Comparator.comparingDouble(rate).reversed()).toList();
     }
 
     private Goal allocation(final String name, final String prefix)

@@ -1,5 +1,7 @@
 package io.belay.bench.system;
 
+import static io.belay.bench.process.LocalCluster.EMBEDDED;
+
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -8,8 +10,6 @@ import java.util.stream.Stream;
 import io.belay.bench.load.ChildResult;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
-
-import static io.belay.bench.process.LocalCluster.EMBEDDED;
 
 /**
  * Belay's configuration for a benchmark run.
@@ -43,6 +43,12 @@ public record BelaySettings(String profile, String clientIdle, int markets, List
     {
         return DriverProfile.FRUGAL.profileName().equals(profile) ?
             new BelaySettings(profile, clientIdle, markets, List.of(EMBEDDED)).with(nodeLines) : this;
+    }
+
+    /** Returns these settings with those of the given lines whose keys are not set yet. */
+    public BelaySettings withDefaults(final List<String> lines)
+    {
+        return new BelaySettings(profile, clientIdle, markets, lines).with(nodeLines);
     }
 
     /** Returns these settings with additional lines, which replace existing lines with the same key. */

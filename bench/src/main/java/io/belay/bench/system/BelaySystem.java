@@ -1,5 +1,8 @@
 package io.belay.bench.system;
 
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +14,7 @@ import java.util.stream.IntStream;
 import io.belay.bench.fanout.ReadResult;
 import io.belay.bench.fanout.ReaderProcess;
 import io.belay.bench.load.LoadPlan;
+import io.belay.bench.network.Hosts;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LoadedSystem;
@@ -18,11 +22,10 @@ import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
+import io.belay.bench.result.Goals;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
-
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
+import io.belay.transport.UdpPorts;
 
 /**
  * A media driver, an owner and a standby, running as separate processes on this machine. The nodes start with empty journals.
@@ -35,23 +38,50 @@ public final class BelaySystem
     private final RunProcesses processes;
     private final RunDirectories directories;
     private final BelaySettings settings;
+    private final Hosts hosts;
 
     /** Starts the system in an empty cluster, which stops it when closed. The markets become live shortly afterwards. */
     public BelaySystem(final LocalCluster cluster, final BelaySettings settings) throws RunException, InterruptedException
     {
-        this(cluster, settings, STANDBY, OWNER);
+        this(cluster, settings, Hosts.LOOPBACK);
+    }
+
+    /** Starts the owner and the clients on the first host, and the standby on the second. Each host has a media driver. */
+    public BelaySystem(final LocalCluster cluster, final BelaySettings settings, final Hosts hosts)
+        throws RunException, InterruptedException
+    {
+        this(cluster, settings, hosts, STANDBY, OWNER);
     }
 
     /** Starts only the named nodes; the other runs on another host. */
     BelaySystem(final LocalCluster cluster, final BelaySettings settings, final String... nodes)
         throws RunException, InterruptedException
     {
+        this(cluster, settings, Hosts.LOOPBACK, nodes);
+    }
+
+    private BelaySystem(final LocalCluster cluster, final BelaySettings settings, final Hosts hosts, final String... nodes)
+        throws RunException, InterruptedException
+    {
         this.cluster = cluster;
+        this.hosts = hosts;
         this.settings = settings;
         processes = cluster.processes();
         directories = cluster.directories();
         final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
+        for (int i = 0; !hosts.isLoopback() && i < LocalCluster.NODES.size(); i++)
+        {
+            final String node = LocalCluster.NODES.get(i);
+            cluster.config().with("belay.node." + node + ".endpoint", hosts.address(i) + ":" + UdpPorts.free());
+            cluster.prefixCommands(node, hosts.command(i, List.of()));
+        }
+
         cluster.prepare(settings.profile(), markets, settings.nodeLines());
+        if (!hosts.isLoopback() && null != cluster.driver(OWNER))
+        {
+            cluster.startDriver(STANDBY);
+        }
+
         cluster.start(nodes);
     }
 
@@ -87,7 +117,18 @@ public final class BelaySystem
     /** Starts the load generator of a comparison with the given command. It batches appends if its client library can. */
     public LoadedSystem loadInTurns(final String name, final List<LoadPlan> plans, final JavaCommand client) throws RunException
     {
-        return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), BATCHING), cluster, settings);
+        return loadInTurns(name, plans, client, true);
+    }
+
+    /** Like the other method. A client that does not batch has the default window too. */
+    public LoadedSystem loadInTurns(
+        final String name, final List<LoadPlan> plans, final JavaCommand client, final boolean isBatching) throws RunException
+    {
+        final int inFlight = isBatching ? Math.max(Goals.IN_FLIGHT, most(plans, LoadPlan::inFlight)) : 0;
+        final Map<String, String> options = new TreeMap<>(isBatching ? BATCHING : Map.of());
+        options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(inFlight));
+
+        return new ComparedLoad(name, plans, loader(name, 1, plans, client.pausable(), options), cluster, settings);
     }
 
     private LoadProcessHandle loader(
@@ -96,9 +137,9 @@ public final class BelaySystem
     {
         final Map<String, String> options = new TreeMap<>(more);
         options.put(BelayTarget.OPTION_MARKETS, Integer.toString(settings.markets()));
-        options.put(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
+        options.putIfAbsent(BelayTarget.OPTION_IN_FLIGHT, Integer.toString(most(plans, LoadPlan::inFlight)));
 
-        return new LoadProcessHandle(processes, "load", java.running(BelayTarget.class, List.of()),
+        return new LoadProcessHandle(processes, "load", hosts.command(0, java.running(BelayTarget.class, List.of())),
             processes.spec(name, round, settings.clientIdle(), most(plans, LoadPlan::bytes), options));
     }
 

@@ -42,7 +42,7 @@ public final class BelayTarget implements Target, OutcomeHandler
     public static final String BATCH_SETTING = "client batchAppends";
 
     static final String OPTION_MARKETS = "markets";
-    /** Option: the maximum number of appends in flight. */
+    /** Option: the maximum number of appends in flight, or 0 for the client's default. */
     static final String OPTION_IN_FLIGHT = "inFlight";
     /** Option: 1 if the client should batch its appends. */
     static final String OPTION_BATCH = "batch";
@@ -97,10 +97,15 @@ public final class BelayTarget implements Target, OutcomeHandler
             .aeronDirectoryName(spec.aeron().toString())
             .node(LocalCluster.OWNER)
             .clientName("belay-bench")
-            .window(Math.min(WINDOW_MAX, BitUtil.findNextPositivePowerOfTwo((int)spec.number(OPTION_IN_FLIGHT, 1))))
             .outcomeTimeoutNs(LIVE_TIMEOUT_NS)
             .connectTimeoutNs(LIVE_TIMEOUT_NS)
             .outcomeHandler(this);
+        final int inFlight = (int)spec.number(OPTION_IN_FLIGHT, 1);
+        if (inFlight > 0)
+        {
+            context.window(windowFor(inFlight));
+        }
+
         if (Goals.EARLY_ACK_SYSTEM.equals(spec.system()))
         {
             context.heldHandler(this::onHeld);
@@ -120,6 +125,12 @@ public final class BelayTarget implements Target, OutcomeHandler
     public static void main(final String[] args) throws InterruptedException
     {
         LoadProcess.run(args, BelayTarget::new);
+    }
+
+    /** Returns the window that the client requests for a number of appends in flight. */
+    public static int windowFor(final int inFlight)
+    {
+        return Math.min(WINDOW_MAX, BitUtil.findNextPositivePowerOfTwo(inFlight));
     }
 
     /** Uses reflection, because this class also runs on the client library of a baseline, which may not batch. */

@@ -1,5 +1,8 @@
 package io.belay.bench.system;
 
+import static io.belay.bench.process.LocalCluster.OWNER;
+import static io.belay.bench.process.LocalCluster.STANDBY;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,9 +18,6 @@ import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.PerRound;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
-
-import static io.belay.bench.process.LocalCluster.OWNER;
-import static io.belay.bench.process.LocalCluster.STANDBY;
 
 /**
  * Measures the bytes per append that the threads of two nodes allocate during a load, from counters that the nodes publish ten
@@ -121,11 +121,12 @@ final class NodeAllocationMeter
         double perAppend() throws IOException;
     }
 
+    /** Returns a value that changes when a file is added. The number of files does not if retention removes another. */
     private static long files(final Path node) throws IOException
     {
         try (Stream<Path> files = Files.walk(node.resolve("journal"), 2))
         {
-            return files.filter((file) -> file.toString().endsWith(".cq4")).count();
+            return files.filter((file) -> file.toString().endsWith(".cq4")).mapToLong(Path::hashCode).sum();
         }
         catch (final UncheckedIOException ex)
         {

@@ -1,5 +1,8 @@
 package io.belay.bench.compare;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -16,9 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class BaselineTest
 {
@@ -38,7 +38,7 @@ class BaselineTest
     {
         Files.createDirectories(directory.resolve("run/round-1/baseline/occupied"));
 
-        assertMarksRounds(directory, new CompareCommand(), "--only", "baseline");
+        assertMarksRounds(directory, new CompareCommand(), "--only", "baseline", "--link", "loopback");
     }
 
     /** No process starts, because the disk has no space for that many files. */

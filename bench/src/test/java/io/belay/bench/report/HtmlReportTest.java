@@ -52,8 +52,8 @@ class HtmlReportTest
     {
         final String shown = show(new HtmlReport(new SampleRun(1, SampleRun.START).file("compare", 0, true), List.of()));
 
-        assertTrue(shown.contains("0 of 12 goals met"), shown);
-        assertTrue(shown.contains("12 not measured"), shown);
+        assertTrue(shown.contains("0 of 15 goals met"), shown);
+        assertTrue(shown.contains("15 not measured"), shown);
         assertFalse(shown.contains("class=\"good\""), shown);
     }
 
@@ -93,7 +93,7 @@ class HtmlReportTest
         final Headline verdict = Headline.of(new Run(sample.file("compare", 1, true)));
 
         assertFalse(verdict.isGood());
-        assertEquals("0 of 12 goals met, none at the aim; 2 missed; 10 not measured.", verdict.text());
+        assertEquals("0 of 15 goals met, none at the aim; 2 missed; 13 not measured.", verdict.text());
         assertTrue(verdict.details().startsWith("Missed: p50, 1 in flight, against the bare pair (3.3"),
             verdict.details());
         assertTrue(verdict.details().contains("; p99, open loop at 5,000/s, against the bare pair in the same loop (3."),

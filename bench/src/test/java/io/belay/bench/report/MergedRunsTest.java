@@ -1,5 +1,9 @@
 package io.belay.bench.report;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +23,6 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class MergedRunsTest
 {
@@ -115,7 +115,7 @@ class MergedRunsTest
 
         final Headline verdict = Headline.of(new Run(MergedRuns.of(runs(quick)).file()));
 
-        assertEquals(new Headline("0 of 12 goals met, none at the aim; 12 not evaluated in a quick run.", "", false), verdict);
+        assertEquals(new Headline("0 of 15 goals met, none at the aim; 15 not evaluated in a quick run.", "", false), verdict);
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.belay.bench.report;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -12,10 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReportCommandTest
 {
@@ -88,7 +88,7 @@ class ReportCommandTest
         assertEquals(3, merged.goals().get(0).rounds());
         assertTrue(Files.readString(html).contains("Merged from 2 runs"));
         assertTrue(Files.exists(hgrm.resolve("belay_closed_inflight=1_length=256_markets=1.hlog")));
-        assertTrue(out.toString().startsWith("12 of 12 goals met"), out.toString());
+        assertTrue(out.toString().startsWith("15 of 15 goals met"), out.toString());
     }
 
     @Test

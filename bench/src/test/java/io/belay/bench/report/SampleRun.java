@@ -14,6 +14,7 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.HiccupFigures;
 import io.belay.bench.result.HistogramText;
 import io.belay.bench.result.IntervalFigures;
+import io.belay.bench.result.LinkGoals;
 import io.belay.bench.result.Load;
 import io.belay.bench.result.Measurement;
 import io.belay.bench.result.Results;
@@ -140,6 +141,11 @@ final class SampleRun
         add("belay-1000-markets", closed(256, 1000), round, 380_000, 560_000, true);
         addThree(Goals.KEEPING_PAIR, round, new int[] {64, 256}, new double[] {120_000, 220_000},
             new double[] {250_000, 470_000});
+        add(Goals.BELAY, closed(4096, 1), round, 4_000_000, 900_000, true);
+        add(Goals.KEEPING_PAIR, closed(4096, 1), round, 4_500_000, 800_000, true);
+        add(LinkGoals.ENCRYPTED, closed(256, 1), round, 400_000, 600_000, true);
+        add(Goals.DEFAULTS, closed(256, 1), round, 600_000, 400_000, true);
+        add(Goals.BASELINE_DEFAULTS, closed(256, 1), round, 1_200_000, 200_000, true);
         add(Goals.BASELINE, closed(256, 1), round, 900_000, 250_000, true);
         add(Goals.BASELINE_MARKETS, closed(256, 1000), round, 1_800_000, 120_000, true);
         add(Goals.RELEASED_CLIENT, closed(256, 1), round, 500_000, 450_000, true);

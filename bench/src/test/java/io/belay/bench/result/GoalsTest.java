@@ -1,14 +1,17 @@
 package io.belay.bench.result;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.result.BenchFile.Figure;
 import org.junit.jupiter.api.Test;
-
-import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GoalsTest
 {
@@ -109,8 +112,8 @@ class GoalsTest
     {
         assertEquals("aim", metAt(105));
         assertEquals("must", metAt(106));
-        assertEquals("must", metAt(135));
-        assertEquals("missed", metAt(136));
+        assertEquals("must", metAt(130));
+        assertEquals("missed", metAt(131));
     }
 
     @Test
@@ -119,12 +122,49 @@ class GoalsTest
         rate("belay", MANY, 1, 360_000);
         rate("aeron-cluster-1", MANY, 1, 100_000);
         rate(Goals.KEEPING_PAIR, MANY, 1, 500_000);
-        rate("aeron-cluster-0", MANY, 1, 351_000);
+        rate("aeron-cluster-0", MANY, 1, 144_000);
 
         assertEquals("must", goal("level 1").met());
         assertEquals(3.6, goal("level 1").value(), 1e-9);
         assertEquals("missed", goal("256 in flight, against the pair that keeps").met());
         assertEquals("aim", goal("level 0").met());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aeron-cluster-1, aeron-cluster-1-one-thread", "aeron-cluster-1-one-thread, aeron-cluster-1"})
+    void shouldCompareWithTheLayoutThatIsFasterUnderTheLoad(final String faster, final String slower)
+    {
+        for (int round = 1; round <= 3; round++)
+        {
+            rate(Goals.BELAY, MANY, round, 290);
+            rate(faster, MANY, round, 100);
+            rate(slower, MANY, round, 1 == round ? 900 : 50);
+            rate(slower, ONE, round, 9000);
+        }
+
+        assertEquals(2.9, goal("level 1").value(), 1e-9);
+        assertEquals("missed", goal("level 1").met());
+        assertEquals("the faster layout is " + faster, goal("level 1").note());
+
+        measurements.removeIf((each) -> faster.equals(each.system()));
+        assertEquals("the only layout measured is " + slower, goal("level 1").note());
+    }
+
+    @Test
+    void shouldCompareDefaultsOnlyWithTheDefaultsOfTheirRelease()
+    {
+        rate(Goals.BELAY, MANY, 1, 1000);
+        rate(Goals.BASELINE, MANY, 1, 500);
+        rate(Goals.DEFAULTS, MANY, 1, 130);
+        rate(Goals.BASELINE_DEFAULTS, MANY, 1, 100);
+        figures.add(SpeedUps.otherBaseline(1));
+
+        assertEquals(1.3, goal("defaults").value(), 1e-9);
+        assertFalse(goal("released client").isApplicable(), "a system that was left out for this baseline fails no run");
+
+        figures.add(SpeedUps.otherDefaultsBaseline(1));
+        assertEquals("unknown", goal("defaults").met());
+        assertFalse(goal("defaults").isApplicable());
     }
 
     @Test

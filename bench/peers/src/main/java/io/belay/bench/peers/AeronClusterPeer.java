@@ -1,6 +1,7 @@
 package io.belay.bench.peers;
 
 import java.io.File;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,51 +16,62 @@ import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.cluster.codecs.EventCode;
-import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.Header;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.Until;
 import io.belay.bench.result.EngineGoals;
+import io.belay.bench.result.Goals;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Aeron Cluster with three members in this process, each with its own media driver, archive and files. A response arrives once a
  * majority has recorded the message. With a file sync level above 0, that majority has also fsynced it.
+ * <p>
+ * As with Belay's batching client, the requests between two polls travel in one message, and share one response.
  */
 public final class AeronClusterPeer implements Target, EgressListener
 {
     private static final long ATTEMPT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long KEEP_ALIVE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long NO_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final long JOIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long JOIN_POLL_INTERVAL_MS = 10;
+    private static final int BATCH_BYTES = 96 << 10;
 
     private final Map<String, String> settings;
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<ClusterMember> members = new ArrayList<>();
-    private final BufferClaim claim = new BufferClaim();
+    private final UnsafeBuffer batch = new UnsafeBuffer(ByteBuffer.allocateDirect(BATCH_BYTES));
+    private final boolean hasOneThread;
     private final int messageBytes;
     private final boolean isCounter;
     private final CompletionListener listener;
     private final ClusterResources site;
     private AeronCluster client;
     private String lost;
+    private int batchLength;
+    private long completed;
     private long keepAliveNs;
     private long refusedSinceNs;
     private boolean isRefused;
 
     /** Starts the members with a file sync level from 0 to 2, and connects the client. */
-    AeronClusterPeer(final int syncLevel, final ChildSpec spec, final CompletionListener listener)
+    AeronClusterPeer(final int syncLevel, final ChildSpec spec, final CompletionListener listener) throws InterruptedException
     {
         this.listener = listener;
         messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
         isCounter = 1 == spec.number(EngineGoals.OPTION_COUNTER, 0);
-        settings = settings(syncLevel, messageBytes, isCounter);
+        hasOneThread = spec.system().endsWith(Goals.ONE_THREAD);
         site = new ClusterResources(spec, syncLevel);
+        settings = describe(syncLevel);
         try
         {
             start();
@@ -73,33 +85,39 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
     }
 
-    private static Map<String, String> settings(final int syncLevel, final int messageBytes, final boolean isCounter)
+    private Map<String, String> describe(final int syncLevel)
     {
         final Map<String, String> settings = PeersMain.commonSettings("Aeron Cluster " + AeronVersion.VERSION);
+        final String mode = hasOneThread ? "INVOKER" : "SHARED";
         settings.put("members", ClusterLayout.MEMBERS + ", in one JVM with the client, appointed leader 0");
         settings.put("file sync level", syncLevel + " for archive, catalogue and consensus module: " +
             (0 == syncLevel ? "an answer promises the page cache only" : "an answer promises the disk of a majority"));
+        settings.put("threads", hasOneThread ? "one per member" : "four per member: driver, archive, consensus and service");
+        settings.put("batch", "the requests between two polls, " + (BATCH_BYTES >> 10) + " KiB at most");
         settings.put("idle strategy", "yielding everywhere while it is loaded");
-        settings.put("media driver", "SHARED, one a member; sparse terms of " +
+        settings.put("media driver", mode + ", one a member; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
         settings.put("client", "ingress and egress through the leader's shared memory (IPC)");
         settings.put("fragment limits", ClusterLayout.FRAGMENT_LIMIT + " for ingress and log");
-        settings.put("archive", "SHARED, segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
-        settings.put("network", "UDP on loopback, MTU " + ClusterLayout.LOOPBACK_MTU_BYTES + ", window and socket buffers " +
+        settings.put("archive", mode + ", segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
+        settings.put("network", "UDP, MTU " + site.layout().hosts().datagramBytes() + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
         settings.put("service", (isCounter ? "a counter that " : "") + "answers with " + EchoService.responseLength(isCounter) +
-            " bytes to " + messageBytes + " bytes, claimed and written in place");
+            " bytes to a batch of requests of " + messageBytes + " bytes");
 
         return settings;
     }
 
-    private void start()
+    private void start() throws InterruptedException
     {
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
-            members.add(new ClusterMember(
-                site.layout(), ClusterTuning.RATE, i, "member-" + i, new EchoService(isCounter), this::onError));
+            site.layout().hosts().enter(i);
+            members.add(new ClusterMember(site.layout(), ClusterTuning.RATE, i, "member-" + i, hasOneThread,
+                new EchoService(isCounter, messageBytes), this::onError));
         }
+
+        site.layout().hosts().enter(0);
 
         client = site.connect(() -> new AeronCluster.Context()
             .messageTimeoutNs(ATTEMPT_TIMEOUT_NS)
@@ -107,6 +125,24 @@ public final class AeronClusterPeer implements Target, EgressListener
             .errorHandler(this::onError)
             .egressListener(this));
         keepAliveNs = System.nanoTime();
+
+        // A majority accepts the client, so the third member may still be in the election.
+        if (!Until.holds(JOIN_POLL_INTERVAL_MS, JOIN_TIMEOUT_NS, this::haveAllJoined))
+        {
+            throw new LoadException("a member did not join within " + TimeUnit.NANOSECONDS.toSeconds(JOIN_TIMEOUT_NS) + " s");
+        }
+
+        for (final ClusterMember member : members)
+        {
+            member.enterSteadyState();
+        }
+    }
+
+    private boolean haveAllJoined()
+    {
+        poll();
+
+        return members.stream().allMatch((member) -> member.serves(client.clusterSessionId()));
     }
 
     private void onError(final Throwable problem)
@@ -155,12 +191,24 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public boolean send(final long id)
     {
-        final long result = client.tryClaim(messageBytes, claim);
+        if (batchLength + messageBytes > BATCH_BYTES && !flush())
+        {
+            return false;
+        }
+
+        batch.putLong(batchLength, id);
+        batchLength += messageBytes;
+
+        return true;
+    }
+
+    private boolean flush()
+    {
+        final long result = client.offer(batch, 0, batchLength);
         if (result > 0)
         {
             isRefused = false;
-            claim.buffer().putLong(claim.offset() + AeronCluster.SESSION_HEADER_LENGTH, id);
-            claim.commit();
+            batchLength = 0;
 
             return true;
         }
@@ -194,7 +242,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public int poll()
     {
-        int work = 0;
+        int work = batchLength > 0 && flush() ? 1 : 0;
         for (int polled = client.pollEgress(); polled > 0; polled = client.pollEgress()) // One poll returns at most 10 fragments.
         {
             work += polled;
@@ -223,14 +271,18 @@ public final class AeronClusterPeer implements Target, EgressListener
         final int length,
         final Header header)
     {
-        final long id = buffer.getLong(offset);
-        if (isCounter && id + 1 != buffer.getLong(offset + Long.BYTES))
+        final long requests = buffer.getLong(offset) + 1;
+        final long counted = isCounter ? buffer.getLong(offset + Long.BYTES) : requests;
+        while (completed < requests)
         {
-            listener.onFailed(id, "the counter is " + buffer.getLong(offset + Long.BYTES) + " after " + (id + 1) + " requests");
-        }
-        else
-        {
-            listener.onCompleted(id);
+            if (counted == requests)
+            {
+                listener.onCompleted(completed++);
+            }
+            else
+            {
+                listener.onFailed(completed++, "the counter is " + counted + " after " + requests + " requests");
+            }
         }
     }
 

@@ -31,7 +31,7 @@ import org.agrona.concurrent.IdleStrategy;
 final class ClusterFailover implements EgressListener, AutoCloseable
 {
     private static final int SYNC_LEVEL = 1;
-    private static final int MESSAGE_BYTES = 256;
+    static final int MESSAGE_BYTES = 256;
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLIENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);

@@ -2,6 +2,8 @@ package io.belay.bench.peers;
 
 import java.nio.file.Path;
 
+import io.belay.bench.network.Hosts;
+
 /**
  * The directories, ports and settings that all members of an Aeron Cluster share.
  *
@@ -9,21 +11,21 @@ import java.nio.file.Path;
  * @param memory    directory for shared memory files.
  * @param firstPort start of a consecutive range with {@link #PORTS_PER_MEMBER} ports for each member.
  * @param syncLevel file sync level: 0 none, 1 data, 2 data and metadata.
+ * @param hosts     the hosts of the members.
  */
-record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
+record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel, Hosts hosts)
 {
     static final int MEMBERS = 3;
     static final int PORTS_PER_MEMBER = 5;
     static final int MTU_BYTES = 8192;
 
-    /** Aeron's maximum. Its Java driver sends one datagram per duty cycle, so the length limits throughput. */
-    static final int LOOPBACK_MTU_BYTES = 65504;
+    /** The client's channel, with Aeron's longest fragments, as in Belay's profiles. */
+    static final String IPC_INGRESS_CHANNEL = "aeron:ipc?mtu=65504";
     static final int LOG_TERM_BYTES = 16 << 20;
     static final int SEGMENT_BYTES = 64 << 20;
     static final int WINDOW_BYTES = 2 << 20;
     static final int FRAGMENT_LIMIT = 256;
     static final String CONTROL_CHANNEL = "aeron:ipc?term-length=64k";
-    static final String ANY_PORT_CHANNEL = "aeron:udp?endpoint=127.0.0.1:0";
 
     private static final int INGRESS = 0;
     private static final int ARCHIVE = 4;
@@ -63,6 +65,11 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
         return "aeron:udp?endpoint=" + endpoint(member, ARCHIVE);
     }
 
+    String anyPortChannel(final int member)
+    {
+        return "aeron:udp?endpoint=" + hosts.address(member) + ":0";
+    }
+
     Path dataOf(final int member)
     {
         return data.resolve("member-" + member);
@@ -75,6 +82,6 @@ record ClusterLayout(Path data, Path memory, int firstPort, int syncLevel)
 
     private String endpoint(final int member, final int portOffset)
     {
-        return "127.0.0.1:" + (firstPort + member * PORTS_PER_MEMBER + portOffset);
+        return hosts.address(member) + ":" + (firstPort + member * PORTS_PER_MEMBER + portOffset);
     }
 }

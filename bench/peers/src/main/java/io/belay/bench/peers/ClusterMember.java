@@ -1,5 +1,8 @@
 package io.belay.bench.peers;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.checksum.Checksums;
@@ -16,7 +19,7 @@ import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * One Aeron Cluster member: media driver, archive, consensus module and service, with one thread each.
+ * One Aeron Cluster member: media driver, archive, consensus module and service, on four threads or on one.
  */
 final class ClusterMember implements AutoCloseable
 {
@@ -25,12 +28,15 @@ final class ClusterMember implements AutoCloseable
     private final int id;
     private final String instanceName;
     private final ErrorHandler errors;
-    private final ClusteredMediaDriver driver;
-    private final ClusteredServiceContainer container;
+    private final EchoService service;
+    private final ConsensusModule.Context consensus;
+    private final SharedMemberThread sharedThread; // Null if each component keeps its own thread.
+    private final Deque<AutoCloseable> components = new ArrayDeque<>();
 
     /** Starts a member. Its name must be unique across all members and all restarts. */
     ClusterMember(
         final ClusterLayout layout, final ClusterTuning tuning, final int id, final String instanceName,
+        final boolean hasOneThread,
         final EchoService service, final ErrorHandler errors)
     {
         this.layout = layout;
@@ -38,8 +44,34 @@ final class ClusterMember implements AutoCloseable
         this.id = id;
         this.instanceName = instanceName;
         this.errors = errors;
-        driver = ClusteredMediaDriver.launch(mediaDriver(layout, tuning, instanceName, errors), archive(), consensusModule());
-        container = container(service);
+        this.service = service;
+        consensus = consensusModule();
+        sharedThread = hasOneThread ? new SharedMemberThread() : null;
+        try
+        {
+            launch(mediaDriver(layout, tuning, instanceName, errors));
+        }
+        catch (final RuntimeException ex)
+        {
+            CloseHelper.quietCloseAll(components);
+            throw ex;
+        }
+    }
+
+    private void launch(final MediaDriver.Context driver)
+    {
+        if (null == sharedThread)
+        {
+            components.push(ClusteredMediaDriver.launch(driver, archive(), consensus));
+            components.push(container());
+        }
+        else
+        {
+            components.push(sharedThread.launch(driver));
+            components.push(sharedThread.launch(archive()));
+            components.push(container());
+            components.push(sharedThread.launch(consensus));
+        }
     }
 
     /** Returns the context of a single-threaded media driver, as used by the members and the client. */
@@ -55,7 +87,7 @@ final class ClusterMember implements AutoCloseable
             .termBufferSparseFile(true)
             .publicationTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
             .ipcTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
-            .mtuLength(ClusterTuning.RATE == tuning ? ClusterLayout.LOOPBACK_MTU_BYTES : ClusterLayout.MTU_BYTES)
+            .mtuLength(ClusterTuning.RATE == tuning ? layout.hosts().datagramBytes() : ClusterLayout.MTU_BYTES)
             .ipcMtuLength(ClusterLayout.MTU_BYTES)
             .socketSndbufLength(ClusterLayout.WINDOW_BYTES)
             .socketRcvbufLength(ClusterLayout.WINDOW_BYTES)
@@ -80,7 +112,7 @@ final class ClusterMember implements AutoCloseable
             .markFileDir(tuning.markDirectory(layout, instanceName))
             .controlChannel(layout.archiveChannel(id))
             .localControlChannel(ClusterLayout.CONTROL_CHANNEL)
-            .replicationChannel(ClusterLayout.ANY_PORT_CHANNEL)
+            .replicationChannel(layout.anyPortChannel(id))
             .recordingEventsEnabled(false)
             .threadingMode(ArchiveThreadingMode.SHARED)
             .idleStrategySupplier(tuning::idle)
@@ -114,7 +146,7 @@ final class ClusterMember implements AutoCloseable
             .ingressFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
             .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
             .logChannel("aeron:udp?term-length=" + ClusterLayout.LOG_TERM_BYTES)
-            .replicationChannel(ClusterLayout.ANY_PORT_CHANNEL)
+            .replicationChannel(layout.anyPortChannel(id))
             .archiveContext(archiveClient())
             .fileSyncLevel(layout.syncLevel())
             .idleStrategySupplier(tuning::idle)
@@ -124,25 +156,17 @@ final class ClusterMember implements AutoCloseable
         return context;
     }
 
-    private ClusteredServiceContainer container(final EchoService service)
+    private ClusteredServiceContainer container()
     {
-        try
-        {
-            return ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
-                .aeronDirectoryName(aeronDirectory())
-                .clusterDir(layout.dataOf(id).resolve("cluster").toFile())
-                .markFileDir(tuning.markDirectory(layout, instanceName))
-                .archiveContext(archiveClient())
-                .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
-                .clusteredService(service)
-                .idleStrategySupplier(tuning::idle)
-                .errorHandler(errors));
-        }
-        catch (final RuntimeException ex)
-        {
-            CloseHelper.quietClose(driver);
-            throw ex;
-        }
+        return ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
+            .aeronDirectoryName(aeronDirectory())
+            .clusterDir(layout.dataOf(id).resolve("cluster").toFile())
+            .markFileDir(tuning.markDirectory(layout, instanceName))
+            .archiveContext(archiveClient())
+            .logFragmentLimit(ClusterLayout.FRAGMENT_LIMIT)
+            .clusteredService(service)
+            .idleStrategySupplier(() -> null == sharedThread ? tuning.idle() : sharedThread)
+            .errorHandler(errors));
     }
 
     private String aeronDirectory()
@@ -153,12 +177,32 @@ final class ClusterMember implements AutoCloseable
     /** Returns whether the member has caught up and is leader or follower, with no election in progress. */
     boolean hasJoined()
     {
-        return ElectionState.CLOSED == ElectionState.get(driver.consensusModule().context().electionStateCounter());
+        return ElectionState.CLOSED == ElectionState.get(consensus.electionStateCounter());
+    }
+
+    /** Returns whether the member has joined, and its service has opened a session. */
+    boolean serves(final long sessionId)
+    {
+        return hasJoined() && service.hasOpened(sessionId);
+    }
+
+    /** Changes to the final thread layout. Call it only when all members {@linkplain #serves serve} the client. */
+    void enterSteadyState() throws InterruptedException
+    {
+        if (null != sharedThread)
+        {
+            sharedThread.merge();
+        }
     }
 
     @Override
     public void close()
     {
-        CloseHelper.closeAll(container, driver);
+        if (null != sharedThread)
+        {
+            sharedThread.separate();
+        }
+
+        CloseHelper.closeAll(components);
     }
 }

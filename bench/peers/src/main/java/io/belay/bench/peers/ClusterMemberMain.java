@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
+import io.belay.bench.network.Hosts;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
 
@@ -37,12 +38,12 @@ final class ClusterMemberMain
     public static void main(final String[] args) throws InterruptedException
     {
         new ParentGuard(List.of());
-        final ClusterLayout layout =
-            new ClusterLayout(Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
+        final ClusterLayout layout = new ClusterLayout(
+            Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]), Hosts.LOOPBACK);
         final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
-            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], new EchoService(false),
-                ClusterMemberMain::onError))
+            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], false,
+            new EchoService(false, ClusterFailover.MESSAGE_BYTES), ClusterMemberMain::onError))
         {
             Until.holds(POLL_INTERVAL_MS, member::hasJoined);
             System.out.println(READY);

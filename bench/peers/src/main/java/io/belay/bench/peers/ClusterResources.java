@@ -11,6 +11,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.TimeoutException;
 import io.belay.bench.load.ChildSpec;
 import io.belay.bench.load.LoadException;
+import io.belay.bench.network.Hosts;
 import io.belay.transport.UdpPorts;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -28,7 +29,7 @@ final class ClusterResources
     ClusterResources(final ChildSpec spec, final int syncLevel)
     {
         final int firstPort = UdpPorts.free(ClusterLayout.MEMBERS * ClusterLayout.PORTS_PER_MEMBER);
-        layout = new ClusterLayout(Path.of(spec.data()), Path.of(spec.shared()), firstPort, syncLevel);
+        layout = new ClusterLayout(Path.of(spec.data()), Path.of(spec.shared()), firstPort, syncLevel, Hosts.of(spec.options()));
     }
 
     ClusterLayout layout()
@@ -56,7 +57,7 @@ final class ClusterResources
                 {
                     return AeronCluster.connect(contexts.get()
                         .aeronDirectoryName(layout.aeronDirectoryOf("member-0"))
-                        .ingressChannel(CommonContext.IPC_CHANNEL)
+                        .ingressChannel(ClusterLayout.IPC_INGRESS_CHANNEL)
                         .egressChannel(CommonContext.IPC_CHANNEL));
                 }
 
@@ -64,7 +65,7 @@ final class ClusterResources
                     .aeronDirectoryName(driver.aeronDirectoryName())
                     .ingressChannel("aeron:udp")
                     .ingressEndpoints(layout.ingressEndpoints())
-                    .egressChannel(ClusterLayout.ANY_PORT_CHANNEL));
+                    .egressChannel(layout.anyPortChannel(0)));
             }
             catch (final TimeoutException ex)
             {

@@ -1,5 +1,6 @@
 package io.belay.bench.peers;
 
+import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.Publication;
@@ -13,19 +14,22 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A clustered service that responds to each committed message with the message's first eight bytes. As a counter, it adds the
- * number of messages so far, as the state machine of {@code belay bench engine} does.
+ * A clustered service whose messages are batches of requests of one length. It responds once to each, with the first eight bytes
+ * of the last request. As a counter, it adds the number of requests so far, as the state machine of {@code bench engine} does.
  */
 final class EchoService implements ClusteredService
 {
     private final UnsafeBuffer response = new UnsafeBuffer(new byte[2 * Long.BYTES]);
     private final boolean isCounter;
     private final int responseLength;
+    private final int requestBytes;
+    private volatile long lastSessionId = Aeron.NULL_VALUE;
     private IdleStrategy idle;
     private long count;
 
-    EchoService(final boolean isCounter)
+    EchoService(final boolean isCounter, final int requestBytes)
     {
+        this.requestBytes = requestBytes;
         this.isCounter = isCounter;
         responseLength = responseLength(isCounter);
     }
@@ -33,6 +37,12 @@ final class EchoService implements ClusteredService
     static int responseLength(final boolean isCounter)
     {
         return isCounter ? 2 * Long.BYTES : Long.BYTES;
+    }
+
+    /** Returns whether the service has finished opening a session. Thread-safe. */
+    boolean hasOpened(final long sessionId)
+    {
+        return lastSessionId == sessionId;
     }
 
     @Override
@@ -50,10 +60,11 @@ final class EchoService implements ClusteredService
         final int length,
         final Header header)
     {
-        response.putLong(0, buffer.getLong(offset));
+        response.putLong(0, buffer.getLong(offset + length - requestBytes));
         if (isCounter)
         {
-            response.putLong(Long.BYTES, ++count);
+            count += length / requestBytes;
+            response.putLong(Long.BYTES, count);
         }
 
         idle.reset();
@@ -68,6 +79,7 @@ final class EchoService implements ClusteredService
     @Override
     public void onSessionOpen(final ClientSession session, final long timestamp)
     {
+        lastSessionId = session.id();
     }
 
     @Override

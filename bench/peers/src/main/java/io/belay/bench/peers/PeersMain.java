@@ -17,8 +17,8 @@ import io.belay.bench.result.Goals;
 
 /**
  * The child process that runs one peer system and generates its load. The {@link ChildSpec} selects the system:
- * {@code aeron-cluster-0}, {@code -1} or {@code -2} (the file sync level), {@code bookkeeper}, {@code etcd-1} or {@code -3} (the
- * number of members), or the Aeron Cluster failover benchmark.
+ * {@code aeron-cluster-0}, {@code -1} or {@code -2} (the file sync level) with or without {@code -one-thread},
+ * {@code bookkeeper}, {@code etcd-1} or {@code -3} (the number of members), or the Aeron Cluster failover benchmark.
  */
 public final class PeersMain
 {
@@ -44,10 +44,12 @@ public final class PeersMain
 
     private static Target connect(final ChildSpec spec, final CompletionListener answers) throws InterruptedException
     {
-        return switch (spec.system())
+        final String system = spec.system().replace(Goals.ONE_THREAD, "");
+
+        return switch (system)
         {
             case CLUSTER + "0", CLUSTER + "1", CLUSTER + "2" ->
-                new AeronClusterPeer(Integer.parseInt(spec.system().substring(CLUSTER.length())), spec, answers);
+                new AeronClusterPeer(Integer.parseInt(system.substring(CLUSTER.length())), spec, answers);
             case "bookkeeper" -> new BookKeeperPeer(spec, answers);
             case Workload.ETCD + "-1", Workload.ETCD + "-3" -> new EtcdPeer(spec, answers);
             default -> throw new LoadException("unknown peer system '" + spec.system() + "'");

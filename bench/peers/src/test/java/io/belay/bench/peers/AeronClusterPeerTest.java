@@ -16,10 +16,14 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
+import io.belay.bench.result.EngineGoals;
+import io.belay.bench.result.Goals;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
 @WholeBenchmark
@@ -33,20 +37,22 @@ class AeronClusterPeerTest
     @Test
     void shouldRefuseAMessageThatDoesNotFitIntoADatagram()
     {
-        final String message = assertThrows(LoadException.class, () -> open(5000).close()).getMessage();
+        final String message = assertThrows(LoadException.class, () -> open("cluster", 5000).close()).getMessage();
 
         assertTrue(message.contains("must be from 8 to 4096"), message);
     }
 
-    @Test
-    void shouldAcknowledgeEachMessageOnceInOrderEvenAfterIdlePeriod() throws IOException
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster", "cluster" + Goals.ONE_THREAD})
+    void shouldAcknowledgeEachMessageOnceInOrderEvenAfterIdlePeriod(final String system) throws Exception
     {
-        try (AeronClusterPeer peer = open(256))
+        try (AeronClusterPeer peer = open(system, 256))
         {
             assertEquals(List.of(), load.run(peer, 20, 1));
             peer.endLoad();
             peer.beginLoad(LoadPlan.closed(64, 256, 0, 1));
             assertEquals(List.of(), load.run(peer, 2_000, 64));
+            assertEquals(List.of(), load.run(peer, 10_000, 4096), "several batches between two polls");
             assertTrue(peer.settings().get("file sync level").startsWith("1 "), peer.settings()::toString);
             for (int i = 0; i < ClusterLayout.MEMBERS; i++)
             {
@@ -66,8 +72,10 @@ class AeronClusterPeerTest
         }
     }
 
-    private AeronClusterPeer open(final int messageBytes)
+    private AeronClusterPeer open(final String system, final int messageBytes) throws InterruptedException
     {
-        return new AeronClusterPeer(1, Specs.of(directory, "cluster", "yield", messageBytes, Map.of()), load);
+        // The counter fails a request unless the service has received as many as the client has sent.
+        return new AeronClusterPeer(
+            1, Specs.of(directory, system, "yield", messageBytes, Map.of(EngineGoals.OPTION_COUNTER, "1")), load);
     }
 }

@@ -1,5 +1,17 @@
 package io.belay.bench.command;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
@@ -15,18 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
-
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * The command as a user calls it, with real processes where it measures.
@@ -60,6 +60,9 @@ class BenchCommandTest
         "bench throughput --in-flight 100000000",
         "bench sweep --rates 1000,0",
         "bench compare --only nobody",
+        "bench compare --only baseline-defaults",
+        "bench compare --only belay --mtu 1408",
+        "bench compare --only belay --link ethernet",
         "bench compare --only baseline",
         "bench compare --only belay --baseline nowhere",
         "bench compare --only belay --rounds -1",
