@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -15,6 +16,7 @@ import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchJson;
 import io.belay.driver.DriverProfile;
 import io.belay.journal.OutputFile;
+import io.belay.support.child.Jvm;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
@@ -41,13 +43,24 @@ abstract class Demo implements AutoCloseable
     private volatile boolean isKeptForDiagnosis;
     private String summary = "";
 
+    /** Creates a demo whose processes start quickly. They would end before the optimising compiler had repaid its CPU time. */
     Demo(final DemoConfig config, final DemoConsole screen) throws RunException
+    {
+        this(config, screen, quickStart());
+    }
+
+    Demo(final DemoConfig config, final DemoConsole screen, final JavaCommand java) throws RunException
     {
         this.config = config;
         this.screen = screen;
-        cluster = new LocalCluster(config.out(), config.keep());
+        cluster = new LocalCluster(config.out(), config.keep(), java);
         directories = cluster.directories();
         processes = cluster.processes();
+    }
+
+    static JavaCommand quickStart()
+    {
+        return JavaCommand.ofThisProcess().withFlags(Jvm.QUICK_START_FLAGS);
     }
 
     /** Runs the demo and its checks. */

@@ -15,6 +15,7 @@ import io.belay.bench.audit.History;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.latency.Stage;
 import io.belay.bench.latency.StageTimes;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.RunException;
 import io.belay.bench.trade.TraderCommand;
 import io.belay.cli.Belay;
@@ -49,7 +50,7 @@ final class DemoRun extends Demo
 
     DemoRun(final DemoConfig config, final DemoConsole screen) throws RunException
     {
-        super(config, screen);
+        super(config, screen, JavaCommand.ofThisProcess()); // This demo reports latencies.
     }
 
     @Override

@@ -1,20 +1,17 @@
 package io.belay.bench.demo;
 
-import io.belay.bench.process.JavaCommand;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-
 /** Starts, kills and stops the {@link TransferClient} processes, and reads their logs. */
 final class TransferClients
 {
-    private static final List<String> FLAGS = List.of("-XX:TieredStopAtLevel=1");
-
     private final LocalCluster cluster;
     private final String store;
     private final long seed;
@@ -35,7 +32,7 @@ final class TransferClients
         final TransferClient.Spec spec = new TransferClient.Spec(
             name, store, cluster.directories().aeron().toString(), file(name).toString(), timeoutMs, seed + names.size());
         final ChildProcess client = cluster.processes().startWithArgument(
-            name, JavaCommand.ofThisProcess().withFlags(FLAGS).running(TransferClient.class, List.of()), spec);
+            name, Demo.quickStart().running(TransferClient.class, List.of()), spec);
         names.add(name);
         running.add(client);
 
