@@ -2,10 +2,13 @@ package io.belay.journal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 
 import io.belay.support.api.PublicApi;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,6 +31,8 @@ public final class MemoryJournal implements Journal
     private final long journalId;
     private final int entryLengthMax;
     private final List<byte[]> entries = new ArrayList<>();
+    /** The batches that an on-disk journal would store as one record, by first sequence. Their frames are entries too. */
+    private final Map<Long, UnsafeBuffer> batches = new ConcurrentHashMap<>();
     private Markets markets = new Markets();
     private volatile long durableSequence;
     private volatile long firstSequence = 1;
@@ -92,6 +97,24 @@ public final class MemoryJournal implements Journal
         onEntry(bytes);
 
         return appendedSequence();
+    }
+
+    @Override
+    public void appendBatch(final FrameBatch batch)
+    {
+        final long first = appendedSequence() + 1;
+        Journal.super.appendBatch(batch);
+        if (batch.isCompact())
+        {
+            final byte[] bytes = new byte[batch.length()];
+            batch.buffer().getBytes(batch.offset(), bytes);
+            batches.put(first, new UnsafeBuffer(bytes));
+        }
+    }
+
+    private void removeIncompleteBatches()
+    {
+        batches.entrySet().removeIf((batch) -> batch.getKey() + FrameBatch.count(batch.getValue(), 0) - 1 > appendedSequence());
     }
 
     private void onEntry(final byte[] bytes)
@@ -169,12 +192,24 @@ public final class MemoryJournal implements Journal
     @Override
     public JournalReader newReader(final long fromSequence)
     {
+        return openReader(fromSequence, false);
+    }
+
+    /** Returns a reader that passes compact batches whole to a handler that accepts them. It has no thread of its own. */
+    @Override
+    public JournalReader readAhead(final long fromSequence)
+    {
+        return openReader(fromSequence, true);
+    }
+
+    private JournalReader openReader(final long fromSequence, final boolean readsBatches)
+    {
         if (fromSequence < 1)
         {
             throw new IllegalArgumentException("sequence must be at least 1, not " + fromSequence);
         }
 
-        final Reader reader = new Reader(fromSequence);
+        final Reader reader = new Reader(fromSequence, readsBatches);
         reader.checkRetained();
 
         return reader;
@@ -286,6 +321,8 @@ public final class MemoryJournal implements Journal
             truncated.entries.addAll(entries.subList(0, (int)count));
         }
 
+        truncated.batches.putAll(batches);
+        truncated.removeIncompleteBatches();
         truncated.entries.forEach(truncated::onEntry);
         truncated.durableSequence = count;
         truncated.firstSequence = Math.min(firstSequence, count + 1);
@@ -304,6 +341,7 @@ public final class MemoryJournal implements Journal
             entries.subList((int)durableSequence, entries.size()).clear();
         }
 
+        removeIncompleteBatches();
         markets = new Markets();
         entries.forEach(this::onEntry);
         failure = null;
@@ -391,10 +429,13 @@ public final class MemoryJournal implements Journal
     private final class Reader implements JournalReader
     {
         private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
+        /** Null if the reader delivers only single entries. */
+        private final FrameBatch batch;
         private long nextSequence;
 
-        Reader(final long fromSequence)
+        Reader(final long fromSequence, final boolean readsBatches)
         {
+            batch = readsBatches ? new FrameBatch() : null;
             nextSequence = fromSequence;
         }
 
@@ -415,6 +456,14 @@ public final class MemoryJournal implements Journal
             while (count < countLimit && nextSequence <= durable)
             {
                 checkRetained();
+                if (null != batch && handler.acceptsBatch() && batches.containsKey(nextSequence))
+                {
+                    handler.onBatch(nextSequence, batch.wrap(batches.get(nextSequence), 0), batch.count());
+                    nextSequence += batch.count();
+                    count += batch.count();
+                    continue;
+                }
+
                 final byte[] bytes;
                 synchronized (entries)
                 {

@@ -14,14 +14,17 @@ import java.util.List;
 
 import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.ReadAhead;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StoredBatchTest
@@ -80,6 +83,58 @@ class StoredBatchTest
         {
             assertThrows(CorruptJournalException.class, () -> reader.poll((sequence, buffer, offset, length) -> true, 100));
             assertEquals(sequenceInBatch, reader.nextSequence());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2, '[2, 12]'", "5, 2, [12]", "2, 7, [12]", "2, 12, [12]", "2, 13, []"})
+    void shouldReadWholeBatchesAheadUpToACorruptOne(final int from, final int firstAccepted, final String expected)
+        throws IOException
+    {
+        final List<Long> batches = new ArrayList<>();
+        final EntryHandler handler = new EntryHandler()
+        {
+            private long next = from;
+            private boolean isBackPressured;
+
+            @Override
+            public boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
+            {
+                assertEquals(List.of(next, next), List.of(sequence, Entry.txid(buffer, offset)));
+                assertTrue(new Crc32c().matches(buffer, offset, length));
+                isBackPressured = !isBackPressured;
+                next += isBackPressured ? 0 : 1;
+
+                return !isBackPressured;
+            }
+
+            @Override
+            public boolean acceptsBatch()
+            {
+                return next >= firstAccepted;
+            }
+
+            @Override
+            public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
+            {
+                batches.add(firstSequence);
+                EntryHandler.super.onBatch(firstSequence, batch, 1);
+                next = firstSequence + count;
+            }
+        };
+
+        try (JournalReader reader = ReadAhead.start(JournalFiles.open(corruptBatchAt(22)).newReader(from)))
+        {
+            assertThrows(CorruptJournalException.class, () ->
+            {
+                while (reader.nextSequence() <= 22)
+                {
+                    reader.poll(handler, 3);
+                    Thread.yield();
+                }
+            });
+            assertEquals(22, reader.nextSequence());
+            assertEquals(expected, batches.toString());
         }
     }
 

@@ -64,7 +64,7 @@ final class SimBatches
         {
             final byte[] entry = new byte[bytes.getChar()];
             bytes.get(entry);
-            entries.add(entry);
+            entries.addAll(entriesOf(entry));
         }
 
         return entries;

@@ -8,6 +8,7 @@ import io.belay.journal.Journal;
 import io.belay.journal.JournalReader;
 import io.belay.journal.Markets;
 import io.belay.journal.internal.SalvageReader;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 
 /** A node's view of its journal, in which some entries are unreadable. The simulator's checks still see the original entries. */
@@ -26,6 +27,12 @@ final class SimDamagedJournal implements Journal, SalvageReader.Source
     public JournalReader newReader(final long fromSequence)
     {
         return new Reader(journal.newReader(fromSequence), false);
+    }
+
+    @Override
+    public JournalReader readAhead(final long fromSequence)
+    {
+        return new Reader(journal.readAhead(fromSequence), false);
     }
 
     @Override
@@ -82,6 +89,12 @@ final class SimDamagedJournal implements Journal, SalvageReader.Source
     public long append(final DirectBuffer buffer, final int offset, final int length)
     {
         return journal.append(buffer, offset, length);
+    }
+
+    @Override
+    public void appendBatch(final FrameBatch batch)
+    {
+        journal.appendBatch(batch);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.belay.replication;
 
+import java.util.Random;
+import java.util.stream.IntStream;
+
 import io.belay.journal.MemoryJournal;
 import io.belay.sbe.wal.Alone;
 import io.belay.sbe.wal.BooleanType;
@@ -10,6 +13,8 @@ import io.belay.sbe.wal.SupersededEncoder;
 import io.belay.sbe.wal.WalFrameEncoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
+import io.belay.wire.FrameBatchBuilder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -113,6 +118,22 @@ public final class TestEntries
             .putBytes(new byte[] {1, 2, 3}, 0, 3);
 
         return seal(buffer, frame.limit());
+    }
+
+    /** Returns a compact batch of frames with the given payload lengths. */
+    public FrameBatch batch(final long epoch, final long position, final long txid, final IntStream lengths)
+    {
+        final FrameBatchBuilder builder = new FrameBatchBuilder();
+        builder.begin(true).marketId(marketId).epoch(epoch).position(position).txid(txid).committedTxid(0).hlc(position)
+            .clientId(1).clientSequence(txid);
+        final Random random = new Random(position);
+        lengths.mapToObj(byte[]::new).forEach((payload) ->
+        {
+            random.nextBytes(payload);
+            builder.add(new UnsafeBuffer(payload), 0, payload.length);
+        });
+
+        return builder.end();
     }
 
     public UnsafeBuffer superseded(final long epoch, final long position, final long txid)

@@ -8,6 +8,7 @@ import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalReader;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.support.thread.Daemons;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
@@ -15,7 +16,7 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
  * Reads a journal on a background thread, ahead of the consumer, so that the consumer never blocks on the disk. A fixed pool of
- * batches circulates between the two threads; reading pauses while all of them are full. Not thread-safe; only the consumer
+ * chunks circulates between the two threads; reading pauses while all of them are full. Not thread-safe; only the consumer
  * thread may call this class.
  */
 public final class ReadAhead implements JournalReader
@@ -23,38 +24,41 @@ public final class ReadAhead implements JournalReader
     /**
      * Enough for a few milliseconds of catch-up, which is how long the background thread may wait for a CPU on a busy machine.
      */
-    static final int BATCHES = 16;
-    static final int BATCH_BYTES = 256 << 10;
+    static final int CHUNKS = 16;
+    static final int CHUNK_BYTES = 256 << 10;
 
     private static final int POLL_LIMIT = 64;
     private static final int YIELDS = 16;
     private static final long PARK_NS = 50_000;
-    /** Sleep while all batches are full. A host with a CPU quota charges a sleep of less than 200 µs as running time. */
+    /** Sleep while all chunks are full. A host with a CPU quota charges a sleep of less than 200 µs as running time. */
     private static final long AHEAD_PARK_NS = 500_000;
     /** Each further sleep is this much longer, so that a stalled consumer or a quiet journal causes few wake-ups. */
     private static final long PARK_STEP_NS = 50_000;
     private static final long PARK_NS_MAX = 5_000_000;
 
     /**
-     * The batches of closed readers. Only a garbage collection would free them, and a standby that keeps losing its session
+     * The chunks of closed readers. Only a garbage collection would free them, and a standby that keeps losing its session
      * starts a catch-up every few seconds.
      */
-    private static final ManyToManyConcurrentArrayQueue<Batch> SPARE = new ManyToManyConcurrentArrayQueue<>(BATCHES);
+    private static final ManyToManyConcurrentArrayQueue<Chunk> SPARE = new ManyToManyConcurrentArrayQueue<>(CHUNKS);
 
     private final JournalReader source;
-    /** All batches of this reader. Only the background thread uses the list. */
-    private final List<Batch> batches = new ArrayList<>();
-    private final OneToOneConcurrentArrayQueue<Batch> full = new OneToOneConcurrentArrayQueue<>(BATCHES);
-    private final OneToOneConcurrentArrayQueue<Batch> empty = new OneToOneConcurrentArrayQueue<>(BATCHES);
+    /** All chunks of this reader. Only the background thread uses the list. */
+    private final List<Chunk> chunks = new ArrayList<>();
+    private final OneToOneConcurrentArrayQueue<Chunk> full = new OneToOneConcurrentArrayQueue<>(CHUNKS);
+    private final OneToOneConcurrentArrayQueue<Chunk> empty = new OneToOneConcurrentArrayQueue<>(CHUNKS);
+    private final FrameBatch batch = new FrameBatch();
     private volatile Throwable failure;
     private volatile boolean isClosed;
     private long nextSequence;
-    private Batch current;
+    private Chunk current;
+    /** Whether the consumer has taken single frames of {@link #batch}, which is then positioned at the next one. */
+    private boolean isInBatch;
 
-    /** A buffer of length-prefixed entries, owned by one thread at a time. */
-    private static final class Batch implements EntryHandler
+    /** A buffer of length-prefixed entries, owned by one thread at a time. A negated length marks a stored batch. */
+    private static final class Chunk implements EntryHandler
     {
-        private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(BATCH_BYTES);
+        private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(CHUNK_BYTES);
         private int begin;
         private int end;
 
@@ -68,9 +72,23 @@ public final class ReadAhead implements JournalReader
             return true;
         }
 
+        @Override
+        public boolean acceptsBatch()
+        {
+            return true;
+        }
+
+        @Override
+        public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
+        {
+            final int start = end;
+            onEntry(firstSequence, batch.buffer(), batch.offset(), batch.length());
+            buffer.putInt(start, -batch.length());
+        }
+
         boolean isFull()
         {
-            return end >= BATCH_BYTES;
+            return end >= CHUNK_BYTES;
         }
 
         boolean isEmpty()
@@ -78,17 +96,9 @@ public final class ReadAhead implements JournalReader
             return begin == end;
         }
 
-        boolean deliver(final EntryHandler handler, final long sequence)
+        void removeFirst()
         {
-            final int length = buffer.getInt(begin);
-            if (!handler.onEntry(sequence, buffer, begin + Integer.BYTES, length))
-            {
-                return false;
-            }
-
-            begin += Integer.BYTES + length;
-
-            return true;
+            begin += Integer.BYTES + Math.abs(buffer.getInt(begin));
         }
 
         void clear()
@@ -123,20 +133,20 @@ public final class ReadAhead implements JournalReader
         try (source)
         {
             long idle = 0;
-            Batch batch = null;
+            Chunk chunk = null;
             while (!isClosed)
             {
-                batch = null == batch ? takeEmptyBatch() : batch;
-                if (null != batch && fill(batch))
+                chunk = null == chunk ? takeEmptyChunk() : chunk;
+                if (null != chunk && fill(chunk))
                 {
-                    full.add(batch);
-                    batch = null;
+                    full.add(chunk);
+                    chunk = null;
                     idle = 0;
                     BackgroundThread.yieldCpu(); // Yields every few hundred microseconds.
                 }
                 else if (++idle > YIELDS)
                 {
-                    final long firstParkNs = null == batch ? AHEAD_PARK_NS : PARK_NS;
+                    final long firstParkNs = null == chunk ? AHEAD_PARK_NS : PARK_NS;
                     LockSupport.parkNanos(Math.min(PARK_NS_MAX, firstParkNs + (idle - YIELDS - 1) * PARK_STEP_NS));
                 }
                 else
@@ -145,8 +155,8 @@ public final class ReadAhead implements JournalReader
                 }
             }
 
-            batches.forEach(Batch::clear);
-            batches.forEach(SPARE::offer);
+            chunks.forEach(Chunk::clear);
+            chunks.forEach(SPARE::offer);
         }
         catch (final RuntimeException | Error ex)
         {
@@ -154,63 +164,108 @@ public final class ReadAhead implements JournalReader
         }
     }
 
-    /** Returns null if all batches are full. Allocating them on this thread keeps the page faults away from the consumer. */
-    private Batch takeEmptyBatch()
+    /** Returns null if all chunks are full. Allocating them on this thread keeps the page faults away from the consumer. */
+    private Chunk takeEmptyChunk()
     {
-        final Batch returned = empty.poll();
-        if (null != returned || BATCHES == batches.size())
+        final Chunk returned = empty.poll();
+        if (null != returned || CHUNKS == chunks.size())
         {
             return returned;
         }
 
-        final Batch spare = SPARE.poll();
-        final Batch batch = null == spare ? new Batch() : spare;
-        batches.add(batch);
+        final Chunk spare = SPARE.poll();
+        final Chunk chunk = null == spare ? new Chunk() : spare;
+        chunks.add(chunk);
 
-        return batch;
+        return chunk;
     }
 
     /**
-     * Reads until the batch is full or no more entries are available, and returns whether the batch has any. Entries read before
+     * Reads until the chunk is full or no more entries are available, and returns whether the chunk has any. Entries read before
      * a failure are kept.
      */
-    private boolean fill(final Batch batch)
+    private boolean fill(final Chunk chunk)
     {
         try
         {
             int count;
             do
             {
-                count = source.poll(batch, POLL_LIMIT);
+                count = source.poll(chunk, POLL_LIMIT);
             }
-            while (count > 0 && !batch.isFull());
+            while (count > 0 && !chunk.isFull());
         }
         catch (final RuntimeException | Error ex)
         {
-            if (batch.isEmpty())
+            if (chunk.isEmpty())
             {
                 throw ex;
             }
         }
 
-        return !batch.isEmpty();
+        return !chunk.isEmpty();
     }
 
     @Override
     public int poll(final EntryHandler handler, final int countLimit)
     {
-        int count = 0;
-        while (count < countLimit && !isClosed && ensureBatch() && current.deliver(handler, nextSequence))
+        final long first = nextSequence;
+        boolean isAccepted = true;
+        while (isAccepted && nextSequence - first < countLimit && !isClosed && ensureChunk())
         {
-            nextSequence++;
-            count++;
+            final int length = current.buffer.getInt(current.begin);
+            isAccepted = length < 0 ? deliverBatch(handler) : deliverEntry(handler, length);
         }
 
-        return count;
+        return (int)(nextSequence - first);
     }
 
-    /** Returns whether an entry is available, moving to the next batch if necessary. */
-    private boolean ensureBatch()
+    private boolean deliverEntry(final EntryHandler handler, final int length)
+    {
+        if (!handler.onEntry(nextSequence, current.buffer, current.begin + Integer.BYTES, length))
+        {
+            return false;
+        }
+
+        nextSequence++;
+        current.removeFirst();
+
+        return true;
+    }
+
+    /** Delivers a stored batch whole if the handler accepts that, and otherwise its next frame. */
+    private boolean deliverBatch(final EntryHandler handler)
+    {
+        if (!isInBatch)
+        {
+            batch.wrap(current.buffer, current.begin + Integer.BYTES).next();
+        }
+
+        if (!isInBatch && handler.acceptsBatch())
+        {
+            handler.onBatch(nextSequence, batch, batch.count());
+            nextSequence += batch.count();
+        }
+        else if (handler.onEntry(nextSequence, batch.frame(), 0, batch.frameLength()))
+        {
+            nextSequence++;
+            isInBatch = batch.next();
+        }
+        else
+        {
+            return false;
+        }
+
+        if (!isInBatch)
+        {
+            current.removeFirst();
+        }
+
+        return true;
+    }
+
+    /** Returns whether an entry is available, moving to the next chunk if necessary. */
+    private boolean ensureChunk()
     {
         if (null != current && current.isEmpty())
         {

@@ -230,6 +230,12 @@ final class AeronOutboundStream implements OutboundStream
     }
 
     @Override
+    public int bulkLengthMax()
+    {
+        return Math.min(backlog.messageLength(), messageLengthMax());
+    }
+
+    @Override
     public int claimLengthMax()
     {
         return Math.max(publication.maxPayloadLength(), longClaim.lengthMax());

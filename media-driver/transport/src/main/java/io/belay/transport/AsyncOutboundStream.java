@@ -111,6 +111,12 @@ final class AsyncOutboundStream implements OutboundStream
     }
 
     @Override
+    public int bulkLengthMax()
+    {
+        return isOpen() ? opened.bulkLengthMax() : OutboundStream.super.bulkLengthMax();
+    }
+
+    @Override
     public int claimLengthMax()
     {
         return requireOpen().claimLengthMax();

@@ -6,6 +6,9 @@ package io.belay.transport;
  */
 final class BacklogLimit
 {
+    /** Six datagrams of the default size, or one of 8 KiB. */
+    static final int SLOW_LINK_MESSAGE_LENGTH = 8160;
+
     private static final long BYTES_MIN = 16 << 10;
     private static final long BYTES_MAX = 1 << 30;
     private static final long INTERVAL_NS = 2_000_000;
@@ -23,6 +26,12 @@ final class BacklogLimit
     void onWindow(final long availableBytes)
     {
         windowLength = Math.max(windowLength, availableBytes);
+    }
+
+    /** Returns the length of a bulk message that takes about a millisecond to send. */
+    int messageLength()
+    {
+        return (int)Math.max(SLOW_LINK_MESSAGE_LENGTH, limitBytes / 4);
     }
 
     /** Returns whether a message of a bulk transfer may be written. The position limit advances as data is sent. */

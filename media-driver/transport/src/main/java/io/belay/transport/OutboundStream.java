@@ -87,6 +87,15 @@ public interface OutboundStream extends AutoCloseable
     }
 
     /**
+     * Returns the length in bytes up to which a message for {@link #offerBulk} hardly delays the urgent messages behind it. It
+     * changes with the rate at which the stream sends, and never exceeds {@link #messageLengthMax}.
+     */
+    default int bulkLengthMax()
+    {
+        return Math.min(BacklogLimit.SLOW_LINK_MESSAGE_LENGTH, messageLengthMax());
+    }
+
+    /**
      * Returns the maximum length of a message for {@link #claim}, in bytes.
      */
     int claimLengthMax();

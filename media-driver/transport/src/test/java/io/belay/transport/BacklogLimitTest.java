@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BacklogLimitTest
@@ -40,6 +41,15 @@ class BacklogLimitTest
 
         assertTrue(sentPosition > 950L * bytesPerMs, "sent " + sentPosition);
         assertTrue(position - sentPosition < backlogMax, "backlog " + (position - sentPosition));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1250, 8160", "25000, 25000", "125000, 125000"})
+    void shouldAllowLongMessagesOnlyOnAFastLink(final int bytesPerMs, final int length)
+    {
+        run(bytesPerMs, 1, 0);
+
+        assertEquals(length, limit.messageLength());
     }
 
     @Test

@@ -51,14 +51,15 @@ public final class BatchGate implements Agent
     /**
      * Creates the gate, which is closed until its first check.
      *
-     * @param oldSignals a counter that starts at 0 and changes whenever an old reader signals the node.
-     * @param isNew      whether the journal is empty, in which case no reader can be about to reconnect.
+     * @param oldSignals    a counter that starts at 0 and changes whenever an old reader signals the node.
+     * @param skipsWait     whether no old reader can be about to reconnect, because the journal is empty, or already has
+     *                      stored batches, so that the node rejects such readers.
      */
     BatchGate(
         final Path nodeDirectory,
         final Path driverDirectory,
         final IntSupplier oldSignals,
-        final boolean isNew,
+        final boolean skipsWait,
         final NanoClock clock,
         final Consumer<String> log)
     {
@@ -67,7 +68,7 @@ public final class BatchGate implements Agent
         this.clock = clock;
         this.log = log;
         holdFile = nodeDirectory.resolve(HOLD_FILE);
-        readyNs = clock.nanoTime() + (isNew ? 0 : RECONNECT_NS);
+        readyNs = clock.nanoTime() + (skipsWait ? 0 : RECONNECT_NS);
         checkedNs = clock.nanoTime() - CHECK_INTERVAL_NS;
     }
 

@@ -597,7 +597,7 @@ public final class NodeWiring implements AutoCloseable
         }
 
         final BatchGate gate = new BatchGate(config.directory(), Path.of(aeronStreams.aeron().context().aeronDirectoryName()),
-            live::oldReaderSignals, 0 == journal.appendedSequence(), nanoClock, errors::note);
+            live::oldReaderSignals, 0 == journal.appendedSequence() || barrier.isRejecting(), nanoClock, errors::note);
         readerAgents.add(gate);
         final BooleanSupplier isGateOpen = () -> BatchStorage.ALLOWED == gate.state();
         journal.guardBatchFormat(() -> barrier.request(isGateOpen));

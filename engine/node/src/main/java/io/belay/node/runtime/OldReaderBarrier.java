@@ -76,6 +76,12 @@ final class OldReaderBarrier implements Agent
         request.set(Request.ABSENT);
     }
 
+    /** Returns whether old readers are rejected. Other threads may call this only before the agent has started. */
+    boolean isRejecting()
+    {
+        return isRejecting;
+    }
+
     /** Returns whether the last check failed. Thread-safe. */
     boolean hasFailed()
     {

@@ -3,12 +3,11 @@ package io.belay.replication.feed;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.belay.journal.EntryHandler;
 import io.belay.journal.Journal;
-import io.belay.replication.internal.repair.DamageSkippingReader;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerState;
 import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -19,16 +18,20 @@ import org.agrona.collections.Long2ObjectHashMap;
  * so the last resent entry is directly followed by the next live one. A market that runs degraded keeps accepting appends on its
  * local-only stream, and pauses only for the final entries.
  * <p>
+ * A stored batch is resent as it is, or in parts if the standby has some of its frames or the link is slow.
+ * <p>
  * The pass skips damaged entries, and fails only the markets that then have a gap.
  * <p>
  * A very slow standby times out again and again. Its next session continues with the same reader, because a new one would have to
  * search a journal file from its start.
  */
-public final class CatchUp
+public final class CatchUp implements CatchUpReader.Handler
 {
     /** Maximum number of entries read per duty cycle, which limits the delay of live appends to tens of microseconds. */
     private static final int READ_LIMIT = 1024;
     private static final int SEND_BYTES = 64 << 10;
+    /** A byte of a batch counts this many times less towards {@link #SEND_BYTES}, because there is no work for each frame. */
+    private static final int BATCH_COST_DIVISOR = 4;
     /**
      * Maximum number of unacknowledged resent entries per market. Live entries of the standby's other markets queue behind them.
      */
@@ -43,15 +46,9 @@ public final class CatchUp
     private final List<Item> waiting = new ArrayList<>();
     private final List<Item> failed = new ArrayList<>();
     private final List<Item> done = new ArrayList<>();
-    private final EntryHandler onEntry = this::onEntry;
-    private DamageSkippingReader reader;
+    private CatchUpReader reader;
     private int sentBytes;
     private long suspendedSinceNs;
-    /**
-     * Remains true if the entry handler throws. Such an exception is not a read failure: it leaves the owner's state half
-     * updated, and must be propagated.
-     */
-    private boolean isInEntry;
 
     /** The entries of a feed from a position on are stored at or after a sequence. */
     private record ResumePoint(StandbyFeed feed, long epoch, long position, long sequence)
@@ -84,6 +81,15 @@ public final class CatchUp
             this.fromSequence = fromSequence;
             located = commonPosition == log.chain().basePosition(); // The local journal has no entry at the base position.
             nextPosition = located ? commonPosition + 1 : commonPosition;
+        }
+
+        /** Returns whether the frames are the next ones to send, and none of them is superseded. */
+        boolean continuesWith(final BatchRemainder frames)
+        {
+            final long last = frames.position() + frames.count() - 1;
+
+            return located && frames.position() == nextPosition && nextPosition > log.chain().basePosition() &&
+                last <= log.lastPosition() && frames.epoch() == log.chain().epochAt(last);
         }
 
         /**
@@ -211,13 +217,13 @@ public final class CatchUp
         sentBytes = 0;
         try
         {
-            count = reader.poll(onEntry, READ_LIMIT);
+            count = reader.poll(READ_LIMIT);
         }
         catch (final RuntimeException ex)
         {
-            if (isInEntry)
+            if (reader.hasHandlerFailed())
             {
-                throw ex;
+                throw ex; // The owner's state is half updated.
             }
 
             failAll(ex);
@@ -277,7 +283,7 @@ public final class CatchUp
         closeReader();
         try
         {
-            reader = new DamageSkippingReader(journal, journal.readAhead(fromSequence));
+            reader = new CatchUpReader(journal, fromSequence, this);
 
             return true;
         }
@@ -302,19 +308,46 @@ public final class CatchUp
         }
     }
 
-    private boolean onEntry(final long sequence, final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public boolean onFrames(final BatchRemainder frames)
     {
-        isInEntry = true;
-        final boolean isConsumed = process(buffer, offset, length);
-        isInEntry = false;
+        final Item item = items.get(frames.marketId());
+        if (null == item || frames.position() < item.nextPosition)
+        {
+            frames.skip(null == item ? frames.count() : item.nextPosition - frames.position());
+            return true;
+        }
 
-        return isConsumed;
+        final FrameBatch batch = item.continuesWith(frames) ? frames.prefix(publisher.batchLengthMax()) : null;
+        if (null == batch)
+        {
+            final FrameBatch first = frames.firstFrame();
+            if (!onEntry(first.frame(), 0, first.frameLength()))
+            {
+                return false;
+            }
+
+            frames.skip(1);
+            return true;
+        }
+
+        if (!isWithinLimits(item) || !publisher.resend(batch.buffer(), batch.offset(), batch.length()))
+        {
+            return false;
+        }
+
+        sentBytes += batch.length() / BATCH_COST_DIVISOR;
+        frames.skip(batch.count());
+        advance(item, batch.count());
+
+        return true;
     }
 
-    private boolean process(final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public boolean onEntry(final DirectBuffer buffer, final int offset, final int length)
     {
         final Item item = items.get(Entry.marketId(buffer, offset));
-        if (null == item || Entry.position(buffer, offset) < item.nextPosition ||
+        if (null == item || item.isDone() || Entry.position(buffer, offset) < item.nextPosition ||
             !item.log.chain().holds(buffer, offset))
         {
             return true;
@@ -354,13 +387,18 @@ public final class CatchUp
             return false;
         }
 
-        item.nextPosition++;
+        advance(item, 1);
+
+        return true;
+    }
+
+    private void advance(final Item item, final int count)
+    {
+        item.nextPosition += count;
         if (item.isDone() && publisher.flush())
         {
             finish(item);
         }
-
-        return true;
     }
 
     private void finish(final Item item)
@@ -378,9 +416,7 @@ public final class CatchUp
             return item.located;
         }
 
-        final boolean isWithinLimits =
-            sentBytes < SEND_BYTES && item.nextPosition - item.feed.slot().ackedPosition <= UNACKED_MAX;
-        if (!isWithinLimits || item.feed.isAwaitingAck() || !publisher.resend(buffer, offset, length))
+        if (!isWithinLimits(item) || !publisher.resend(buffer, offset, length))
         {
             return false;
         }
@@ -388,6 +424,12 @@ public final class CatchUp
         sentBytes += length;
 
         return true;
+    }
+
+    private boolean isWithinLimits(final Item item)
+    {
+        return sentBytes < SEND_BYTES && item.nextPosition - item.feed.slot().ackedPosition <= UNACKED_MAX &&
+            !item.feed.isAwaitingAck();
     }
 
     /**

@@ -8,11 +8,11 @@ import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Collects stored entries in an EntryBundle message, so that they fill datagrams and share Aeron's headers. */
+/** Collects entries and batches in an EntryBundle message, so that they fill datagrams and share Aeron's headers. */
 final class EntryBundler
 {
-    /** Six datagrams of the default size, or one of 8 KiB. A longer message would save little, and delay live entries. */
-    private static final int LENGTH_MAX = 8160;
+    /** About what one system call can send. The length of each entry must also fit into 16 bits. */
+    private static final int LENGTH_MAX = 60 << 10;
     private static final int LENGTH_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH + EntryBundleEncoder.BLOCK_LENGTH;
     private static final int ENTRIES_OFFSET = LENGTH_OFFSET + EntryBundleEncoder.entriesHeaderLength();
 
@@ -34,7 +34,7 @@ final class EntryBundler
     /** Adds an entry, or returns false if it does not fit. */
     boolean add(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (limit + Short.BYTES + length > Math.min(LENGTH_MAX, stream.messageLengthMax()))
+        if (limit + Short.BYTES + length > Math.min(LENGTH_MAX, stream.bulkLengthMax()))
         {
             return false;
         }

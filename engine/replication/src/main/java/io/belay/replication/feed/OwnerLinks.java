@@ -140,7 +140,7 @@ public final class OwnerLinks
         }
 
         link.entries.allowBatches(Features.has(features, Features.WAL_BATCH));
-        link.publisher.allowBundles(Features.has(features, Features.ENTRY_BUNDLE));
+        link.publisher.onReplicaFeatures(features);
         link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
         link.servesRepairs = Features.has(features, Features.REPAIR);
         final boolean wasAlive = link.isAlive();

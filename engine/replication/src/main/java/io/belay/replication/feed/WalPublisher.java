@@ -39,6 +39,7 @@ public final class WalPublisher
     private final ReadLeaseRequestEncoder leaseRequest = new ReadLeaseRequestEncoder();
     private HeartbeatEncoder.MarketsEncoder heartbeatMarkets;
     private boolean allowsBundles;
+    private boolean allowsBatches;
     /** Whether the last session message or heartbeat was back pressured. New bundles would keep taking its room. */
     private boolean isMessageWaiting;
     /** Whether a bundle was forced past the limit for bulk data. No other is begun until the stream has accepted an entry. */
@@ -51,9 +52,16 @@ public final class WalPublisher
         bundler = new EntryBundler(stream);
     }
 
-    void allowBundles(final boolean isAllowed)
+    void onReplicaFeatures(final long features)
     {
-        allowsBundles = isAllowed;
+        allowsBundles = Features.has(features, Features.ENTRY_BUNDLE);
+        allowsBatches = Features.has(features, Features.WAL_BATCH);
+    }
+
+    /** Returns the length of the longest batch that may be resent now, or 0 if the replica accepts none. */
+    int batchLengthMax()
+    {
+        return allowsBatches ? stream.bulkLengthMax() : 0;
     }
 
     /**
@@ -65,7 +73,7 @@ public final class WalPublisher
         return stream.messageLengthMax();
     }
 
-    /** Resends a stored entry, byte for byte, leaving room for live entries. It may be buffered until {@link #flush}. */
+    /** Resends an entry or batch, byte for byte, leaving room for live entries. It may be buffered until {@link #flush}. */
     boolean resend(final DirectBuffer buffer, final int offset, final int length)
     {
         final boolean isAccepted = !isMessageWaiting && (bundle(buffer, offset, length) ||

@@ -101,7 +101,7 @@ public final class WalAdapter
             final int offset = next + Short.BYTES;
             final int length = offset > limit ? 0 : Short.toUnsignedInt(buffer.getShort(next, LITTLE_ENDIAN));
             final boolean isComplete = length >= Entry.HEADER_LENGTH && length <= limit - offset;
-            if (!isComplete || !Entry.isEntry(Entry.templateId(buffer, offset)))
+            if (!isComplete || !mayBeBundled(Entry.templateId(buffer, offset)))
             {
                 core.onMalformedMessage(source, 0, (isComplete ? Defect.UNKNOWN_TEMPLATE : Defect.WRONG_LENGTH).name());
 
@@ -111,6 +111,11 @@ public final class WalAdapter
             onMessage(source, buffer, offset, length);
             next = offset + length;
         }
+    }
+
+    private static boolean mayBeBundled(final int templateId)
+    {
+        return Entry.isEntry(templateId) || FrameBatch.TEMPLATE_ID == templateId;
     }
 
     /** Returns the market id from a possibly corrupt message, or 0 if the message is too short. */

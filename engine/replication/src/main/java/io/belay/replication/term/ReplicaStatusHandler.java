@@ -1,5 +1,7 @@
 package io.belay.replication.term;
 
+import java.util.function.Consumer;
+
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
@@ -226,26 +228,24 @@ public final class ReplicaStatusHandler
     /** Ends the session with a replica that cannot follow this owner, reports the reason once, and schedules a retry. */
     void reject(final ReplicaSlot slot, final String reason, final RuntimeException cause)
     {
-        final String replicaName = slot == quorum.local() ? "local journal" : "standby " + quorum.standby().link().standbyName;
-        final String text = replicaName + ": " + reason;
-        if (!text.equals(market.problem()))
-        {
-            market.problem(text);
-            market.report(text, cause);
-        }
-
         market.isLocalJournalRejecting |= slot == quorum.local();
-        endSession(slot, slot.retryTimeNs(node.nanoTime(), node.config().retryIntervalNs()));
+        retryLater(slot, reason, (text) -> market.report(text, cause));
     }
 
     /** Ends the standby's session for a reason that normally passes. The market shows it as its problem until then. */
     void postponeCatchUp(final ReplicaSlot slot, final String reason)
     {
-        final String text = "standby " + quorum.standby().link().standbyName + ": " + reason;
+        retryLater(slot, reason, (text) -> market.reportCondition(text, true));
+    }
+
+    private void retryLater(final ReplicaSlot slot, final String reason, final Consumer<String> reporter)
+    {
+        final String replicaName = slot == quorum.local() ? "local journal" : "standby " + quorum.standby().link().standbyName;
+        final String text = replicaName + ": " + reason;
         if (!text.equals(market.problem()))
         {
             market.problem(text);
-            market.reportCondition(text, true);
+            reporter.accept(text);
         }
 
         endSession(slot, slot.retryTimeNs(node.nanoTime(), node.config().retryIntervalNs()));

@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import io.belay.journal.Journal;
 import io.belay.journal.MemoryJournal;
@@ -25,7 +28,9 @@ import io.belay.sbe.wal.ReplicaStateDecoder;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
+import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -126,21 +131,7 @@ class CatchUpTest
     void shouldSendSingleEntriesToStandbyThatDoesNotAnnounceBundles()
     {
         final Pipe.Receiver sent = replaceStandbyAfterAppends();
-        for (int i = 0; i < 100; i++)
-        {
-            cluster.nowNs += TestCluster.HEARTBEAT_NS / 4;
-            cluster.step();
-            for (final byte[] message : cluster.lastBetaAcks().takeAll())
-            {
-                final UnsafeBuffer buffer = new UnsafeBuffer(message);
-                if (FeatureHeartbeatEncoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
-                {
-                    new FeatureHeartbeatEncoder().wrap(buffer, Entry.HEADER_LENGTH).features(Features.WAL_BATCH);
-                }
-
-                cluster.lastBetaAcks().inject(message);
-            }
-        }
+        runWithFeatures(Features.WAL_BATCH);
 
         assertCaughtUpWithoutGap();
         assertEquals(0, sent.waiting(EntryBundleDecoder.TEMPLATE_ID));
@@ -199,6 +190,148 @@ class CatchUpTest
         assertEquals(2, pair.view.w());
         assertEquals(3, TestCluster.frames(pair.betaJournal).size());
         assertEquals(expectedReaders, readers.value);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, '[10, 10]'", "1, '[9, 10]'", "9, '[1, 10]'", "10, [10]", "14, [6]"})
+    void shouldResendBatchesFromTheFirstFrameThatTheStandbyLacks(final int storedFrames, final String expectedBatches)
+    {
+        storeFirstBatch(IntStream.range(0, 10));
+        storeBatch(new TestEntries(MarketId.of("ETH-USD")).batch(FIRST_EPOCH, 13, 11, IntStream.range(0, 3)));
+        storeBatch(entries.batch(FIRST_EPOCH, 13, 11, IntStream.range(0, 10)));
+        final List<ByteBuffer> log = entriesOf(cluster.alphaJournal);
+        log.subList(0, 2 + storedFrames).forEach((entry) -> store(cluster.betaJournal, new UnsafeBuffer(entry)));
+        startBoth();
+
+        assertEquals(entriesOf(cluster.alphaJournal), entriesOf(cluster.betaJournal));
+        assertEquals(expectedBatches, standbyBatchSizes().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "4, true", "9, true", "0, false", "4, false"})
+    void shouldNotSendTheSupersededEndOfABatch(final int liveFrames, final boolean hasLaterEpoch)
+    {
+        storeFirstBatch(IntStream.range(0, 10));
+        store(cluster.alphaJournal, entries.superseded(THIRD_EPOCH, 3 + liveFrames, 1 + liveFrames));
+        if (hasLaterEpoch)
+        {
+            store(cluster.alphaJournal, entries.start(THIRD_EPOCH, 3 + liveFrames, 1 + liveFrames));
+            store(cluster.alphaJournal, entries.established(THIRD_EPOCH, 4 + liveFrames, liveFrames));
+            storeBatch(entries.batch(THIRD_EPOCH, 5 + liveFrames, 1 + liveFrames, IntStream.range(0, 20)));
+        }
+
+        startBothUnderBackPressure();
+
+        assertEquals(OwnerState.LIVE, cluster.view.state());
+        assertEquals(liveFrames + (hasLaterEpoch ? 20 : 0), TestCluster.frames(cluster.betaJournal).size());
+    }
+
+    @Test
+    void shouldDivideABatchThatWouldDelayLiveEntriesAndKeepItsOrderUnderBackPressure()
+    {
+        storeFirstBatch(IntStream.range(0, 100).map((i) -> 40 == i ? 9_000 : 256));
+        store(cluster.alphaJournal, entries.frame(FIRST_EPOCH, 103, 101));
+        storeBatch(entries.batch(FIRST_EPOCH, 104, 102, IntStream.range(0, 5)));
+        startBothUnderBackPressure();
+
+        assertCaughtUpWithoutGap();
+        assertEquals(entriesOf(cluster.alphaJournal), entriesOf(cluster.betaJournal));
+        assertEquals(List.of(30, 10, 30, 29, 5), standbyBatchSizes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, Features.WAL_BATCH})
+    void shouldResendBatchesOnlyToStandbyThatAnnouncesThem(final long features)
+    {
+        storeFirstBatch(IntStream.range(0, 10));
+        cluster.startAlpha();
+        cluster.startBeta();
+        runWithFeatures(features);
+
+        assertCaughtUpWithoutGap();
+        assertEquals(entriesOf(cluster.alphaJournal), entriesOf(cluster.betaJournal));
+        assertEquals(0 == features ? List.of() : List.of(10), standbyBatchSizes());
+    }
+
+    private void storeFirstBatch(final IntStream lengths)
+    {
+        store(cluster.alphaJournal, entries.start(FIRST_EPOCH, 1, 1));
+        store(cluster.alphaJournal, entries.established(FIRST_EPOCH, 2, 0));
+        storeBatch(entries.batch(FIRST_EPOCH, 3, 1, lengths));
+    }
+
+    private void storeBatch(final FrameBatch batch)
+    {
+        cluster.alphaJournal.appendBatch(batch);
+        cluster.alphaJournal.sync();
+    }
+
+    private List<ByteBuffer> entriesOf(final Journal journal)
+    {
+        final List<ByteBuffer> found = new ArrayList<>();
+        journal.newReader(1).poll((sequence, buffer, offset, length) ->
+        {
+            final byte[] bytes = new byte[length];
+            buffer.getBytes(offset, bytes);
+
+            return cluster.market.marketId() != Entry.marketId(buffer, offset) || found.add(ByteBuffer.wrap(bytes));
+        }, Integer.MAX_VALUE);
+
+        return found;
+    }
+
+    private List<Integer> standbyBatchSizes()
+    {
+        final List<Integer> sizes = new ArrayList<>();
+        new CatchUpReader(cluster.betaJournal, 1, new CatchUpReader.Handler()
+        {
+            @Override
+            public boolean onEntry(final DirectBuffer buffer, final int offset, final int length)
+            {
+                return true;
+            }
+
+            @Override
+            public boolean onFrames(final BatchRemainder frames)
+            {
+                sizes.add(frames.count());
+                frames.skip(frames.count());
+
+                return true;
+            }
+        }).poll(Integer.MAX_VALUE);
+
+        return sizes;
+    }
+
+    private void startBothUnderBackPressure()
+    {
+        cluster.wal.blockBulk(true);
+        cluster.startAlpha();
+        cluster.startBeta();
+        cluster.pass(TestCluster.RETRY_NS);
+        cluster.wal.blockBulk(false);
+        cluster.pass(TestCluster.RETRY_NS);
+    }
+
+    /** Runs the pair with a standby of an earlier release. */
+    private void runWithFeatures(final long features)
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.nowNs += TestCluster.HEARTBEAT_NS / 4;
+            cluster.step();
+            for (final byte[] message : cluster.lastBetaAcks().takeAll())
+            {
+                final UnsafeBuffer buffer = new UnsafeBuffer(message);
+                if (FeatureHeartbeatEncoder.TEMPLATE_ID == Entry.templateId(buffer, 0))
+                {
+                    new FeatureHeartbeatEncoder().wrap(buffer, Entry.HEADER_LENGTH).features(features);
+                }
+
+                cluster.lastBetaAcks().inject(message);
+            }
+        }
     }
 
     private Pipe.Receiver replaceStandbyAfterAppends()
