@@ -1,6 +1,11 @@
 package io.belay.bench.kv;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
 import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.Baseline;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.KvGoals;
@@ -12,9 +17,6 @@ import io.belay.bench.run.QuickDefault;
 import io.belay.kv.wire.StoreFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-
-import java.io.IOException;
-import java.util.List;
 
 /**
  * The {@code belay bench kv} command: measures the key-value store.
@@ -47,6 +49,8 @@ import java.util.List;
         "cross: p50 of a transaction that reads and writes a key in each of two shards, and of a batch that only writes them, " +
             "compared with one put.",
         "move: longest put in a range while a split moves it, and puts per second elsewhere, compared with before.",
+        "fast-move: keys per second of a move at the fastest pace, and puts per second elsewhere meanwhile, compared with " +
+            "--baseline. Both use datagrams of 1,408 bytes on the loopback interface. The goal refers to release 0.3.0.",
         "pairs: journal bytes and CPU time of one node per put, with a store on two pairs of nodes compared with one pair.",
         "sampler: p50 of a linearizable get, compared with a store that does not sample its keys for the heat map.",
         "routing: heap of a client and its CPU time per get, compared with a store that has a sixteenth of the shards. " +
@@ -60,7 +64,7 @@ public final class KvCommand extends PartsBenchmark
     private static final int ROWS_MIN = 1000;
     private static final int ROWS_MAX = 1_000_000_000;
     private static final List<String> LONG_PARTS = List.of(ImportPart.NAME, SteadyPart.NAME, ShardsPart.NAME, CrossPart.NAME,
-        MovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME);
+        MovePart.NAME, FastMovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME);
     /** Each part starts its own processes, so a quick run has no time for all of them. */
     private static final List<String> OMITTED_WHEN_QUICK = List.of("add", "watch", "failover");
 
@@ -114,8 +118,13 @@ public final class KvCommand extends PartsBenchmark
 
     @QuickDefault("20000")
     @Option(names = "--move-keys", paramLabel = "N", defaultValue = "1000000",
-        description = "move: number of keys that move. Each needs 20 KiB of disk space. Default: ${DEFAULT-VALUE}.")
+        description = "move: number of keys that move; fast-move: in all rounds together. Each needs 20 KiB of disk " +
+            "space. Default: ${DEFAULT-VALUE}.")
     private int movedKeys;
+
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "fast-move: the build to compare with. In a git clone, scripts/baseline builds the last release.")
+    private Path baseline;
 
     @QuickDefault("32")
     @Option(names = "--shards", paramLabel = "N", defaultValue = "256",
@@ -155,6 +164,11 @@ public final class KvCommand extends PartsBenchmark
                 KvGoals.ROUTING_FACTOR + " to " + StoreFormat.SHARDS_MAX);
         }
 
+        if (isNamed(FastMovePart.NAME) == (null == baseline))
+        {
+            throw new LoadException("--only fast-move and --baseline need each other: give both or neither");
+        }
+
         final AlternatingRunner turns =
             new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), found.isQuick() ? 0 : KvFixture.COMMIT_WAIT_NS);
         final List<Part<KvFixture>> parts = List.of(
@@ -173,6 +187,7 @@ public final class KvCommand extends PartsBenchmark
             new ShardsPart(turns, keys),
             new CrossPart(turns, keys),
             new MovePart(turns, keys, movedKeys, turn.ns()),
+            new FastMovePart(turns, keys, movedKeys, null == baseline ? null : Baseline.in(baseline)),
             new PairsPart(turns, keys),
             new SamplerPart(turns, keys),
             new RoutingPart(turns, shards));

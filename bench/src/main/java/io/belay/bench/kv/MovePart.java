@@ -84,43 +84,54 @@ record MovePart(AlternatingRunner turns, int keys, int movedKeys, long beforeNs)
                 final AlternatingRunner.Loaded puts = elsewhere.puts();
                 turns.settle(notes, () ->
                 {
-                    rateUntil(puts, () -> true);
+                    rateUntil(puts, turns.durationNs(), () -> true);
                     return turns.durationNs();
                 });
                 writer.takeMs();
                 final long beforeStartNs = System.nanoTime();
-                final double before = rateUntil(puts, () -> System.nanoTime() - beforeStartNs > beforeNs);
+                final double before = rateUntil(puts, turns.durationNs(), () -> System.nanoTime() - beforeStartNs > beforeNs);
                 notes.figure(KvGoals.MOVE_RATE_BEFORE, round, before, "/s", "before: puts elsewhere, 64 in flight");
                 notes.figure("move.pause.before", round, writer.takeMs(), "ms", "before: longest put in the range");
 
-                final long startNs = System.nanoTime();
-                final CompletableFuture<Double> move = CompletableFuture.supplyAsync(() ->
-                {
-                    ShardedStores.split(operator, keys, layout.market(1));
-
-                    return PartRecorder.secondsSince(startNs);
-                }, (task) -> Daemons.create("bench-split", task::run).start());
-                final double during = rateUntil(puts, move::isDone);
+                final CompletableFuture<Double> move = startSplit(operator, keys, layout.market(1));
+                final double during = rateUntil(puts, turns.durationNs(), move::isDone);
                 notes.figure("move.time", round, LongestCall.join(move), "s",
                     String.format(Locale.ROOT, "move of %,d keys", movedKeys));
                 notes.figure(KvGoals.MOVE_RATE, round, during, "/s", "meanwhile: puts elsewhere, 64 in flight");
                 notes.figure(KvGoals.MOVE_PAUSE, round, writer.takeMs(), "ms", "meanwhile: longest put in the range");
             }
 
-            final long found = elsewhere.countFrom(keys);
-            if (movedKeys != found)
-            {
-                throw new LoadException("the store has " + found + " of the " + movedKeys + " keys that were moved");
-            }
-
+            requireKeys(elsewhere.countFrom(keys), movedKeys);
             site.requireServing();
         }
     }
 
-    /** Returns the mean rate of consecutive loads. The one during which the end came counts only if it is the only one. */
-    private double rateUntil(final AlternatingRunner.Loaded puts, final BooleanSupplier hasEnded) throws RunException
+    /** Starts a split on another thread. The result is its duration in seconds. */
+    static CompletableFuture<Double> startSplit(final BelayStore operator, final int firstKey, final String market)
     {
-        final LoadPlan plan = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, 0, turns.durationNs());
+        final long startNs = System.nanoTime();
+
+        return CompletableFuture.supplyAsync(() ->
+        {
+            ShardedStores.split(operator, firstKey, market);
+
+            return PartRecorder.secondsSince(startNs);
+        }, (task) -> Daemons.create("bench-split", task::run).start());
+    }
+
+    static void requireKeys(final long found, final int moved)
+    {
+        if (moved != found)
+        {
+            throw new LoadException("the store has " + found + " of the " + moved + " keys that were moved");
+        }
+    }
+
+    /** Returns the mean rate of consecutive loads. The one during which the end came counts only if it is the only one. */
+    static double rateUntil(final AlternatingRunner.Loaded puts, final long loadNs, final BooleanSupplier hasEnded)
+        throws RunException
+    {
+        final LoadPlan plan = LoadPlan.closed(AlternatingRunner.IN_FLIGHT, Workload.VALUE_BYTES, 0, loadNs);
         final List<Double> rates = new ArrayList<>();
         do
         {

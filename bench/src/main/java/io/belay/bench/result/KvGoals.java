@@ -60,6 +60,9 @@ public final class KvGoals
     /** The rate of puts outside that range during the move, and before it. */
     public static final String MOVE_RATE = "move.rate";
     public static final String MOVE_RATE_BEFORE = "move.rate.before";
+    /** The keys per second of the fastest move, in this build and in the baseline. */
+    public static final String FAST_MOVE = "fast-move";
+    public static final String BASELINE_MOVE = "fast-move.baseline";
     /** The journal bytes and the CPU time of one node per put, followed by {@link #LARGE} or {@link #SMALL}. */
     public static final String PAIRS_BYTES = "pairs.bytes";
     public static final String PAIRS_CPU = "pairs.cpu";
@@ -188,6 +191,11 @@ public final class KvGoals
         return List.of(
             results.goal("longest pause of writes to the range" + during, "ms", atMost(200, 20), MOVE_PAUSE),
             results.ratio("puts/s elsewhere" + during + ", against before", atLeast(0.6, 0.9), MOVE_RATE, MOVE_RATE_BEFORE));
+    }
+
+    public static List<Goal> fastMove(final Results results)
+    {
+        return List.of(results.ratio("fastest move, keys/s, against the baseline", atLeast(2, 5), FAST_MOVE, BASELINE_MOVE));
     }
 
     public static List<Goal> pairs(final Results results)

@@ -56,7 +56,7 @@ public final class KvSettings
         final NodeConfig node = NodeConfig.from(settings);
         final List<StoreConfig> stores = keys.stores().stream().flatMap((store) -> store.markets().stream().map((market) ->
             new StoreConfig(store.name(), market, store.sizeBytes(), store.historyNs(), store.snapshotIntervalNs(),
-                store.format(), store.markets(), store.heat()))).toList();
+                store.format(), store.markets(), store.heat(), store.movePacePercent()))).toList();
         if (stores.isEmpty())
         {
             throw new ConfigException("no store is configured: set belay.kv.NAME.markets to a market that only this store uses");

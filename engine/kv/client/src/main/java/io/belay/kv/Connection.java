@@ -1,23 +1,24 @@
 package io.belay.kv;
 
-import io.belay.kv.wire.StoreFormat;
-import io.belay.sbe.kv.ReadKind;
-import io.belay.sbe.kv.ReadSubject;
-import io.belay.support.thread.Interrupts;
-import io.belay.transport.TransportException;
-import org.agrona.CloseHelper;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+
+import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.thread.Interrupts;
+import io.belay.transport.TransportException;
+import org.agrona.CloseHelper;
 
 /**
  * Implements the blocking calls of a client. The calling thread takes the lock and runs the {@link ClientCycle} until the
@@ -135,6 +136,19 @@ final class Connection implements AutoCloseable
         {
             awaitWritable(shard);
             return commands.track(shard, submission.applyAsLong(shard.pendingCommands));
+        });
+    }
+
+    /** Appends a frame without waiting for its response, which a later duty cycle passes to the receiver. */
+    void send(final ShardConnection shard, final ControlFrames.Frame frame, final Consumer<Answer> receiver)
+    {
+        withLock(() ->
+        {
+            awaitWritable(shard);
+            final long ticket = shard.pendingCommands.addFrame(frame);
+            shard.pendingCommands.setReceiver(ticket, receiver, ticket);
+
+            return await((nowNs) -> true, 0);
         });
     }
 

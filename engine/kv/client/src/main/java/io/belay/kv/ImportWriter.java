@@ -1,20 +1,19 @@
 package io.belay.kv;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.belay.sbe.kv.KvImportEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import org.agrona.MutableDirectBuffer;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.LongConsumer;
-
-/** Collects the keys of a transfer into KvImport frames, and appends them to the destination one at a time. */
+/**
+ * Collects the keys of a transfer into KvImport frames. One frame at a time is in flight, so that retries cannot reorder them,
+ * and the next one is collected meanwhile.
+ */
 final class ImportWriter
 {
-    /** A frame blocks the destination's thread for about a millisecond. */
-    private static final int SHORT_FRAME_BYTES = 32 << 10;
-    private static final int LONG_FRAME_BYTES = 256 << 10;
     private static final int HEAD_BYTES = MessageHeaderEncoder.ENCODED_LENGTH + KvImportEncoder.BLOCK_LENGTH +
         KvImportEncoder.ItemsEncoder.sbeHeaderSize() + KvImportEncoder.bytesHeaderLength();
     private static final int ROW_BYTES = KvImportEncoder.ItemsEncoder.sbeBlockLength();
@@ -22,10 +21,13 @@ final class ImportWriter
     private final Connection connection;
     private final ShardConnection destination;
     private final long transfer;
-    private final LongConsumer onFlushed;
+    private final Runnable onSent;
     private final List<Row> rows = new ArrayList<>();
     private int length = HEAD_BYTES;
-    private int frameBytes = SHORT_FRAME_BYTES;
+    private int frameBytes;
+    private boolean isInFlight;
+    /** The response to a frame that has failed, or null. */
+    private Answer rejection;
     private long number;
     private long count;
 
@@ -34,20 +36,25 @@ final class ImportWriter
     {
     }
 
-    /** @param onFlushed receives the time that each frame has taken. */
+    /** @param onSent runs after each frame has been sent. */
     ImportWriter(
-        final Connection connection, final ShardConnection destination, final long transfer, final LongConsumer onFlushed)
+        final Connection connection,
+        final ShardConnection destination,
+        final long transfer,
+        final int frameBytes,
+        final Runnable onSent)
     {
         this.connection = connection;
         this.destination = destination;
         this.transfer = transfer;
-        this.onFlushed = onFlushed;
+        this.frameBytes = frameBytes;
+        this.onSent = onSent;
     }
 
     /** Favours throughput from now on, because the changes must be copied faster than clients make them. */
     void useLongFrames()
     {
-        frameBytes = LONG_FRAME_BYTES;
+        frameBytes = MovePacer.LONG_FRAME_BYTES;
     }
 
     /** Returns the number of items added. */
@@ -63,7 +70,7 @@ final class ImportWriter
         final int rowLength = ROW_BYTES + item.key().length;
         if (length + rowLength + item.value().length > Math.min(frameBytes, lengthMax))
         {
-            flush();
+            send();
         }
 
         int offset = 0;
@@ -71,7 +78,7 @@ final class ImportWriter
         {
             if (offset > 0)
             {
-                flush();
+                send();
             }
 
             final int partLength = Math.min(item.value().length - offset, Math.max(1, lengthMax - length - rowLength));
@@ -87,22 +94,44 @@ final class ImportWriter
     /** Blocks until the destination has applied everything that was added. */
     void flush()
     {
+        send();
+        awaitSent();
+    }
+
+    /** Blocks until the destination has applied the frames that were sent. Each has its own timeout. */
+    void awaitSent()
+    {
+        if (isInFlight)
+        {
+            connection.withLock(() -> connection.await((nowNs) -> !isInFlight, Long.MAX_VALUE));
+        }
+
+        if (null != rejection)
+        {
+            throw RangeTransfer.failure(connection, rejection, destination);
+        }
+    }
+
+    private void send()
+    {
         if (rows.isEmpty())
         {
             return;
         }
 
-        final long startNs = connection.nanoTime();
+        awaitSent();
         number++;
-        final Answer answer = connection.call(destination, (commands) -> commands.addFrame(this::encode));
-        if (!answer.isDone())
-        {
-            throw RangeTransfer.failure(connection, answer, destination);
-        }
-
+        isInFlight = true;
+        connection.send(destination, this::encode, this::onAnswer);
         rows.clear();
         length = HEAD_BYTES;
-        onFlushed.accept(connection.nanoTime() - startNs);
+        onSent.run();
+    }
+
+    private void onAnswer(final Answer answer)
+    {
+        isInFlight = false;
+        rejection = answer.isDone() ? null : answer.copy();
     }
 
     private int encode(final MutableDirectBuffer buffer, final long session, final long ticket)

@@ -24,6 +24,9 @@ import java.util.function.Consumer;
 @PublicApi
 public final class RangeMover
 {
+    /** The default share of the time in which a mover copies keys, in percent. */
+    public static final int DEFAULT_PACE_PERCENT = 40;
+
     /** How long the map must stay unchanged before a mover takes over from another one. */
     static final long TAKEOVER_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -34,6 +37,7 @@ public final class RangeMover
 
     private final Connection connection;
     private final Consumer<String> logger;
+    private final MovePacer pacer;
     private ShardMap map;
     private long changedNs;
 
@@ -44,13 +48,27 @@ public final class RangeMover
     }
 
     /**
-     * Creates a mover.
+     * Creates a mover with the default pace.
      *
      * @param store  a client that nothing else uses.
      * @param logger receives a message when a move begins or ends.
      */
     public RangeMover(final BelayStore store, final Consumer<String> logger)
     {
+        this(store, DEFAULT_PACE_PERCENT, logger);
+    }
+
+    /**
+     * Creates a mover.
+     *
+     * @param store       a client that nothing else uses.
+     * @param pacePercent the share of the time in which the mover copies keys, from 1 to 100.
+     * @param logger      receives a message when a move begins or ends.
+     * @throws IllegalArgumentException if the pace is out of range.
+     */
+    public RangeMover(final BelayStore store, final int pacePercent, final Consumer<String> logger)
+    {
+        pacer = new MovePacer(pacePercent);
         connection = store.connection;
         this.logger = logger;
     }
@@ -96,7 +114,7 @@ public final class RangeMover
         if (0 != found.transfer())
         {
             writeProgress(found.transfer(), found.attempts(), found.copiedKeys());
-            if (new RangeTransfer(connection, map.pendingMoves().get(0), found.transfer(), (count) -> { }).settle(0))
+            if (new RangeTransfer(connection, map.pendingMoves().get(0), found.transfer(), pacer, (count) -> { }).settle(0))
             {
                 onMoved();
             }
@@ -124,7 +142,7 @@ public final class RangeMover
         final int attempts = map.operation.progress().attempts() + 1;
         writeProgress(id, attempts, 0);
         logger.accept("moving " + move);
-        final RangeTransfer transfer = new RangeTransfer(connection, move, id, (copiedKeys) ->
+        final RangeTransfer transfer = new RangeTransfer(connection, move, id, pacer, (copiedKeys) ->
         {
             if (connection.nanoTime() - changedNs >= PROGRESS_NS)
             {

@@ -38,20 +38,28 @@ final class RangeTransfer
     private final long transfer;
     private final LongConsumer onProgress;
     private final ImportWriter writer;
-    private boolean isCopyingSnapshot;
+    private final MovePacer pacer;
+    private boolean isPaced;
+    private long resumedNs;
     private boolean isFenced;
     private Pin pin;
 
     /** @param onProgress receives the number of keys copied, frequently, except while the range is fenced. */
-    RangeTransfer(final Connection connection, final RangeMove move, final long transfer, final LongConsumer onProgress)
+    RangeTransfer(
+        final Connection connection,
+        final RangeMove move,
+        final long transfer,
+        final MovePacer pacer,
+        final LongConsumer onProgress)
     {
+        this.pacer = pacer;
         this.connection = connection;
         this.transfer = transfer;
         this.onProgress = onProgress;
         range = move.range();
         source = connection.router.shard(connection.router.nameOf(move.source()));
         destination = connection.router.shard(connection.router.nameOf(move.destination()));
-        writer = new ImportWriter(connection, destination, transfer, this::onFlushed);
+        writer = new ImportWriter(connection, destination, transfer, pacer.frameBytes(), this::onSent);
     }
 
     /**
@@ -74,13 +82,14 @@ final class RangeTransfer
         final View snapshot = new View(connection, ReadMode.AT, sourceClock(), View.Purpose.EXPORT);
         pin = snapshot.pin(range, PIN_DURATION);
         reportProgress();
-        isCopyingSnapshot = true;
+        isPaced = !pacer.isUnlimited();
+        resumedNs = connection.nanoTime();
         snapshot.scan(range, (item) ->
         {
             writer.add(item, false);
             return true;
         });
-        isCopyingSnapshot = false;
+        isPaced = false;
         writer.useLongFrames();
         try (Watch changes = connection.withLock(() -> connection.watch(range, snapshot.timestamp(), ReadSubject.EXPORT)))
         {
@@ -139,14 +148,17 @@ final class RangeTransfer
         return connection.withLock(() -> ShardQueries.currentTimestamp(connection, range, false));
     }
 
-    /** Leaves two thirds of the time to clients while the bulk of the keys is copied. */
-    private void onFlushed(final long durationNs)
+    private void onSent()
     {
-        reportProgress();
-        if (isCopyingSnapshot)
+        if (isPaced)
         {
-            connection.sleep(Math.min(2 * durationNs, LockResolver.LOCK_AGE_NS / 10));
+            writer.awaitSent();
+            reportProgress();
+            connection.sleep(pacer.pauseNs(connection.nanoTime() - resumedNs));
+            resumedNs = connection.nanoTime();
         }
+
+        reportProgress();
     }
 
     private void reportProgress()

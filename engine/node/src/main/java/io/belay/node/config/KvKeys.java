@@ -1,18 +1,19 @@
 package io.belay.node.config;
 
-import io.belay.kv.wire.HeatConfig;
-import io.belay.kv.wire.NodeAddresses;
-import io.belay.kv.wire.StoreFormat;
-import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Settings;
-import io.belay.wire.MarketId;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
+import io.belay.kv.RangeMover;
+import io.belay.kv.wire.HeatConfig;
+import io.belay.kv.wire.NodeAddresses;
+import io.belay.kv.wire.StoreFormat;
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.Settings;
+import io.belay.wire.MarketId;
 
 /**
  * Reads and validates the {@code belay.kv.*} settings. A node also validates them, because it shares its configuration file with
@@ -28,6 +29,7 @@ public final class KvKeys
     private static final String SPLIT_MINUTES = ".split.load.minutes";
     private static final String SPLIT_FULL = ".split.full.percent";
     private static final String SPLIT_COOLDOWN = ".split.cooldown";
+    private static final String MOVE_PACE = ".move.pace.percent";
     public static final String DIRECTORY = PREFIX + "dir";
     private static final String NODES = "belay.node.";
     private static final String ADDRESS = ".kv";
@@ -43,7 +45,8 @@ public final class KvKeys
 
     /** The settings of one store. */
     public record Store(
-        String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, HeatConfig heat)
+        String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, HeatConfig heat,
+        int movePacePercent)
     {
     }
 
@@ -53,7 +56,7 @@ public final class KvKeys
         this.settings = settings;
         settings.text(DIRECTORY, "");
         Stream.of(MARKETS, ".size", ".history", ".snapshot.interval", ".format", LEASE_READS, HEAT, SPLIT_LOAD, SPLIT_MINUTES,
-            SPLIT_FULL, SPLIT_COOLDOWN)
+            SPLIT_FULL, SPLIT_COOLDOWN, MOVE_PACE)
             .flatMap((key) -> settings.between(PREFIX, key).stream()).distinct().sorted().forEach(this::readStore);
         Stream.of(".id", ".clients", ADDRESS).flatMap((key) -> settings.between(NODES, key).stream()).distinct().sorted()
             .forEach(this::readNode);
@@ -97,7 +100,8 @@ public final class KvKeys
             settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS),
             settings.count(
                 PREFIX + name + ".format", Integer.toString(StoreFormat.NEWEST), StoreFormat.OLDEST, StoreFormat.NEWEST),
-            readHeat(PREFIX + name)));
+            readHeat(PREFIX + name),
+            settings.count(PREFIX + name + MOVE_PACE, Integer.toString(RangeMover.DEFAULT_PACE_PERCENT), 1, 100)));
     }
 
     private HeatConfig readHeat(final String store)

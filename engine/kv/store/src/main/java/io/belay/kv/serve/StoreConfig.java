@@ -1,12 +1,13 @@
 package io.belay.kv.serve;
 
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
 import io.belay.clock.Hlc;
+import io.belay.kv.RangeMover;
 import io.belay.kv.wire.HeatConfig;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.StoreStreams;
-
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The configuration of one shard of a store.
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * @param format             the format in which the store is created if its market is empty.
  * @param markets            the markets of all shards of the store, including spare ones. The first one holds the shard map.
  * @param heat               the settings of the load sampler and of automatic splitting.
+ * @param movePacePercent    the share of the time in which a move copies keys.
  */
 public record StoreConfig(
     String name,
@@ -28,7 +30,8 @@ public record StoreConfig(
     long snapshotIntervalNs,
     int format,
     List<String> markets,
-    HeatConfig heat)
+    HeatConfig heat,
+    int movePacePercent)
 {
     /** Configures a shard that samples its load, and is not split automatically. */
     public StoreConfig(
@@ -40,7 +43,8 @@ public record StoreConfig(
         final int format,
         final List<String> markets)
     {
-        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, HeatConfig.DEFAULT);
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, HeatConfig.DEFAULT,
+            RangeMover.DEFAULT_PACE_PERCENT);
     }
 
     /** Configures a store with one market. */

@@ -41,7 +41,8 @@ final class StoreServices implements AutoCloseable
         this.process = process;
         this.shards = shards;
         start("lock resolver", ShardDuties::needsResolver, (store) -> new LockResolver(store)::doWork);
-        start("range mover", ShardDuties::needsMover, (store) -> new RangeMover(store, shards.get(0)::log)::doWork);
+        start("range mover", ShardDuties::needsMover,
+            (store) -> new RangeMover(store, shards.get(0).config.movePacePercent(), shards.get(0)::log)::doWork);
         if (shards.get(0).config.heat().splitsAutomatically())
         {
             start("automatic splitter", (duties) -> shards.get(0).duties.isOwner(), this::newSplitter);
