@@ -184,8 +184,9 @@ final class SimShardedStore implements AutoCloseable
         {
             services.add(new Service(
                 "lock resolver", node, ShardDuties::needsResolver, (client) -> new LockResolver(client)::doWork));
-            services.add(new Service("range mover", node, ShardDuties::needsMover,
-                (client) -> new RangeMover(client, (text) -> world.trace(() -> "the mover at " + node + ": " + text))::doWork));
+            final int pacePercent = 0 == world.nodes().indexOf(node) % 2 ? 100 : RangeMover.DEFAULT_PACE_PERCENT;
+            services.add(new Service("range mover", node, ShardDuties::needsMover, (client) ->
+                new RangeMover(client, pacePercent, (text) -> world.trace(() -> "the mover at " + node + ": " + text))::doWork));
         }
         await("the store is not created", () -> shards.get(0).txid() > 0);
     }

@@ -58,6 +58,8 @@ class KvSettingsTest
         "kv.a.markets=limits kv.a.heat=false kv.a.split.load=1000       | needs the load sampler",
         "kv.a.markets=limits kv.a.split.load.minutes=1                  | belay.kv.a.split.load.minutes",
         "kv.a.markets=limits kv.a.split.full.percent=100                | belay.kv.a.split.full.percent",
+        "kv.a.markets=limits kv.a.move.pace.percent=0                   | belay.kv.a.move.pace.percent",
+        "kv.a.markets=limits kv.a.move.pace.percent=101                 | belay.kv.a.move.pace.percent",
         "node.alpha.kv=20130                                            | is not host:port",
         "node.alpha.kv=127.0.0.1:20130 node.beta.kv=127.0.0.1:20130     | already used by another setting",
         "node.alpha.kv=127.0.0.1:20130 node.alpha.clients=127.0.0.1:20130 | already used by another setting"})
@@ -96,6 +98,8 @@ class KvSettingsTest
             process.stores());
         assertEquals(directory.resolve("alpha/kv"), process.directory());
         assertEquals("127.0.0.1:20130", process.address());
+        assertEquals(100, new KvSettings(settings("kv.a.markets=limits kv.a.move.pace.percent=100")).process().stores().get(0)
+            .movePacePercent());
         assertEquals(Path.of("/srv/kv"), new KvSettings(settings("kv.a.markets=limits kv.dir=/srv/kv")).process().directory());
     }
 }
