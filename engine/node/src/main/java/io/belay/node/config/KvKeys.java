@@ -48,6 +48,13 @@ public final class KvKeys
         String name, List<String> markets, long sizeBytes, long historyNs, long snapshotIntervalNs, int format, HeatConfig heat,
         int movePacePercent)
     {
+        /** Configures a store whose moves have the default pace. */
+        public Store(
+            final String name, final List<String> markets, final long sizeBytes, final long historyNs,
+            final long snapshotIntervalNs, final int format, final HeatConfig heat)
+        {
+            this(name, markets, sizeBytes, historyNs, snapshotIntervalNs, format, heat, RangeMover.DEFAULT_PACE_PERCENT);
+        }
     }
 
     /** Reads the settings without opening any file or connection that they name. */
