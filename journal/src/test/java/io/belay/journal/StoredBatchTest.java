@@ -21,6 +21,7 @@ import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,8 +130,7 @@ class StoredBatchTest
             {
                 while (reader.nextSequence() <= 22)
                 {
-                    reader.poll(handler, 3);
-                    Thread.yield();
+                    YieldingIdleStrategy.INSTANCE.idle(reader.poll(handler, 3));
                 }
             });
             assertEquals(22, reader.nextSequence());

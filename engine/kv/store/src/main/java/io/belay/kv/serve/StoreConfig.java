@@ -33,6 +33,14 @@ public record StoreConfig(
     HeatConfig heat,
     int movePacePercent)
 {
+    /** Configures a shard whose moves have the default pace. */
+    public StoreConfig(
+        final String name, final String market, final long sizeBytes, final long historyNs, final long snapshotIntervalNs,
+        final int format, final List<String> markets, final HeatConfig heat)
+    {
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, heat, RangeMover.DEFAULT_PACE_PERCENT);
+    }
+
     /** Configures a shard that samples its load, and is not split automatically. */
     public StoreConfig(
         final String name,
@@ -43,8 +51,7 @@ public record StoreConfig(
         final int format,
         final List<String> markets)
     {
-        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, HeatConfig.DEFAULT,
-            RangeMover.DEFAULT_PACE_PERCENT);
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, markets, HeatConfig.DEFAULT);
     }
 
     /** Configures a store with one market. */
