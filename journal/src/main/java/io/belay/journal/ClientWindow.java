@@ -1,5 +1,7 @@
 package io.belay.journal;
 
+import io.belay.wire.FrameBatch;
+
 import java.util.function.Consumer;
 
 /**
@@ -16,6 +18,10 @@ import java.util.function.Consumer;
  * new. When a tail of the log is superseded, frames move from the slack back into the window. Lookups therefore depend only on
  * the live history, provided that at most {@link ClientWindows#WINDOW} frames of a client are superseded at once. If more are,
  * the floor stays higher than necessary, but is never too low.
+ * <p>
+ * With enlarged {@link DeduplicationLimits}, lookups use all stored frames, and a frame is also kept while its sequence is within
+ * the span of the highest one. The sequences that a client has in flight never differ by more than its window, so a dropped frame
+ * is not in flight, even if later frames are superseded. A client that appends to many markets in turn needs no more memory.
  */
 final class ClientWindow
 {
@@ -56,14 +62,38 @@ final class ClientWindow
         }
     }
 
-    boolean isFull()
+    /** Adds the frames of a batch, whose sequences are above all earlier ones. */
+    void addAll(final long firstSequence, final long firstTxid, final FrameBatch batch)
     {
-        return CAPACITY == frames.size();
+        frames.addAll(firstSequence, firstTxid, batch);
+        highestSequence = firstSequence + batch.count() - 1;
     }
 
-    void dropOldest()
+    /**
+     * Drops the frames that new ones displace, and returns their number.
+     *
+     * @param count        the number of new frames, at most {@link #CAPACITY}.
+     * @param lastSequence the highest sequence among them.
+     */
+    int makeRoom(final int count, final long lastSequence, final DeduplicationLimits limits)
     {
-        frames.removeOldest();
+        final int before = frames.size();
+        dropDownTo(limits.clientFramesMax() - count, Long.MAX_VALUE);
+        dropDownTo(CAPACITY - count, Math.max(highestSequence, lastSequence) - limits.sequenceSpan());
+
+        return before - frames.size();
+    }
+
+    private void dropDownTo(final int size, final long sequenceMax)
+    {
+        while (frames.size() > size && frames.removeOldestRun(frames.size() - size, sequenceMax) > 0)
+        {
+            onDropped();
+        }
+    }
+
+    private void onDropped()
+    {
         droppedSequence = Math.max(droppedSequence, frames.removedSequence());
         droppedTxid = frames.removedTxid();
     }
@@ -71,7 +101,8 @@ final class ClientWindow
     /** Drops the oldest frame to stay within the market's limit, and releases unused memory. */
     void evictOldest()
     {
-        dropOldest();
+        frames.removeOldest();
+        onDropped();
         frames.trim();
     }
 
@@ -116,7 +147,7 @@ final class ClientWindow
     }
 
     /** Returns the index of the frame with this client sequence, or -1 if the frame is not in the window. */
-    int indexOf(final long sequence)
+    int indexOf(final long sequence, final DeduplicationLimits limits)
     {
         if (sequence > highestSequence)
         {
@@ -124,23 +155,29 @@ final class ClientWindow
         }
 
         // Retries arrive in order, so the search resumes where the previous one ended.
-        final int oldest = Math.max(0, frames.size() - ClientWindows.WINDOW);
+        final int oldest = windowStart(limits);
         final int previous = frames.lastReadIndex();
-        final boolean isResumed =
-            previous > oldest && frames.txid(previous) > unorderedTxid && frames.sequence(previous) <= sequence;
+        final boolean isResumed = previous > oldest && frames.sequence(previous) <= sequence;
+        final boolean mayBeEarlier = !isResumed || frames.txid(previous) <= unorderedTxid;
+        final int index = isResumed ? frames.indexOf(sequence, previous) : -1;
 
-        return frames.indexOf(sequence, isResumed ? previous : oldest);
+        return index < 0 && mayBeEarlier ? frames.indexOf(sequence, oldest) : index;
+    }
+
+    private int windowStart(final DeduplicationLimits limits)
+    {
+        return limits.isEnlarged() ? 0 : Math.max(0, frames.size() - ClientWindows.WINDOW);
     }
 
     /** Classifies a client sequence that {@link #indexOf} did not find. */
-    Remembered classifyAbsent(final long sequence)
+    Remembered classifyAbsent(final long sequence, final DeduplicationLimits limits)
     {
         if (!isComplete)
         {
             return Remembered.FORGOTTEN;
         }
 
-        return sequence > highestSequence || sequence > floor() ? Remembered.NEW : Remembered.TOO_OLD;
+        return sequence > highestSequence || sequence > floor(limits) ? Remembered.NEW : Remembered.TOO_OLD;
     }
 
     long sequence(final int index)
@@ -199,9 +236,9 @@ final class ClientWindow
         return highestSequence;
     }
 
-    long floor()
+    long floor(final DeduplicationLimits limits)
     {
-        return highestSequenceBefore(frames.size() - ClientWindows.WINDOW);
+        return highestSequenceBefore(windowStart(limits));
     }
 
     long droppedSequence()

@@ -1,7 +1,9 @@
 package io.belay.journal;
 
 import io.belay.support.api.PublicApi;
+import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.FrameBatch;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.Arrays;
@@ -25,27 +27,30 @@ import java.util.function.Consumer;
  *     one replica may report an append as too old while another still finds it.</li>
  * </ul>
  * <p>
- * The table stores up to twice the window, at 4 to 12 bytes per frame, which is 16 to 48 KiB per client. Once a client's window
- * has reached its final size, adding a frame does not allocate.
+ * An owner that allows more appends in flight than the default raises the first and the last limit with an entry in the log.
+ * <p>
+ * By default the table stores up to twice the window, at 4 to 12 bytes per frame, which is 16 to 48 KiB per client. Once a
+ * client's window has reached its final size, adding a frame does not allocate.
  */
 @PublicApi
 public final class ClientWindows
 {
-    /** The number of frames per client that are deduplicated: twice the default limit on a client's appends in flight. */
+    /** The least number of frames per client that are deduplicated: twice the default limit on a client's appends in flight. */
     public static final int WINDOW = 2_048;
 
     /** The maximum number of clients per market. Beyond it, the least recently active client is evicted. */
     public static final int CLIENTS_MAX = 1_024;
 
-    /** The maximum number of frames stored per market, across all clients. */
+    /** The maximum number of frames stored per market, across all clients, unless an owner has raised it. */
     public static final int FRAMES_MAX = 65_536;
 
     private final Long2ObjectHashMap<ClientWindow> clients = new Long2ObjectHashMap<>();
     private final EpochRuns epochs = new EpochRuns();
-    /** Null until the market reaches {@link #FRAMES_MAX}. */
+    /** Null until the market reaches its maximum number of frames. */
     private OldestFrameHeap oldestFrameHeap;
     /** The last epoch in {@link #epochs}, or {@link Epoch#NONE} if unknown. Saves two cache misses per frame. */
     private long lastEpoch = Epoch.NONE;
+    private DeduplicationLimits limits = DeduplicationLimits.DEFAULT;
     private ClientWindow cachedClient;
     private int frames;
     private boolean isForgetful;
@@ -92,40 +97,102 @@ public final class ClientWindows
         final int payloadCrc)
     {
         final ClientWindow client = clientOf(clientId, !isForgetful);
-        if (client.isFull())
+        frames -= client.makeRoom(1, clientSequence, limits);
+        evictDownTo(limits.framesMax() - 1);
+        client.add(clientSequence, txid, payloadCrc);
+        onAdded(client, 1, txid, epoch);
+    }
+
+    /** Records the frames of a batch, with the same result as calling {@link #onFrame} for each. */
+    void onBatch(final FrameBatch batch)
+    {
+        final long firstSequence = Entry.secondWord(batch.buffer(), batch.offset());
+        final long firstTxid = Entry.txid(batch.buffer(), batch.offset());
+        final long epoch = Entry.epoch(batch.buffer(), batch.offset());
+        final int count = batch.count();
+        final ClientWindow client = clientOf(Entry.firstWord(batch.buffer(), batch.offset()), !isForgetful);
+
+        final boolean mayEvict = frames + Math.min(count, limits.clientFramesMax() - client.size()) > limits.framesMax();
+        final boolean isAscending = firstSequence > client.highestSequence() && firstSequence <= Long.MAX_VALUE - count;
+        if (isAscending && !mayEvict && count <= ClientWindow.CAPACITY)
         {
-            client.dropOldest();
-        }
-        else if (FRAMES_MAX == frames)
-        {
-            evictOldest();
-        }
-        else
-        {
-            frames++;
+            frames -= client.makeRoom(count, firstSequence + count - 1, limits);
+            client.addAll(firstSequence, firstTxid, batch);
+            onAdded(client, count, firstTxid, epoch);
+            return;
         }
 
+        batch.rewind();
+        while (batch.next())
+        {
+            onFrame(client.clientId(), firstSequence + batch.index(), firstTxid + batch.index(), epoch, batch.payloadCrc());
+        }
+    }
+
+    private void onAdded(final ClientWindow client, final int count, final long firstTxid, final long epoch)
+    {
+        frames += count;
         if (epoch != lastEpoch || Epoch.NONE == epoch)
         {
-            epochs.add(txid, epoch);
+            epochs.add(firstTxid, epoch);
             lastEpoch = epoch;
         }
 
-        client.add(clientSequence, txid, payloadCrc);
         if (null != oldestFrameHeap)
         {
             oldestFrameHeap.onFrames(client);
         }
     }
 
-    private void evictOldest()
+    /** Evicts the market's oldest frames until at most the given number remain. */
+    void evictDownTo(final int frameCount)
     {
-        if (null == oldestFrameHeap)
+        for (; frames > frameCount; frames--)
         {
-            oldestFrameHeap = new OldestFrameHeap(clients.values());
+            if (null == oldestFrameHeap)
+            {
+                oldestFrameHeap = new OldestFrameHeap(clients.values());
+            }
+
+            oldestFrameHeap.oldest().evictOldest();
+        }
+    }
+
+    DeduplicationLimits limits()
+    {
+        return limits;
+    }
+
+    /** Sets limits that are at least the current ones. */
+    void enlarge(final DeduplicationLimits larger)
+    {
+        limits = larger;
+    }
+
+    /** Returns whether the frames fit into a table with the default limits. */
+    boolean fitsDefaultLimits()
+    {
+        boolean fits = frames <= FRAMES_MAX;
+        for (final ClientWindow client : clients.values())
+        {
+            fits &= client.size() <= ClientWindow.CAPACITY;
         }
 
-        oldestFrameHeap.oldest().evictOldest();
+        return fits;
+    }
+
+    /** Returns a copy with the default limits, without the oldest frames that exceed them. */
+    ClientWindows copyWithDefaultLimits()
+    {
+        final ClientWindows copy = copy();
+        copy.limits = DeduplicationLimits.DEFAULT;
+        for (final ClientWindow client : copy.clients.values())
+        {
+            copy.frames -= client.makeRoom(0, 0, copy.limits);
+        }
+        copy.evictDownTo(FRAMES_MAX);
+
+        return copy;
     }
 
     /**
@@ -231,10 +298,10 @@ public final class ClientWindows
             return isForgetful ? Remembered.FORGOTTEN : classifyUnknownClient(clientSequence);
         }
 
-        final int index = client.indexOf(clientSequence);
+        final int index = client.indexOf(clientSequence, limits);
         if (index < 0)
         {
-            return client.classifyAbsent(clientSequence);
+            return client.classifyAbsent(clientSequence, limits);
         }
 
         foundTxid = client.txid(index);
@@ -367,7 +434,7 @@ public final class ClientWindows
     /** Returns whether the table is equivalent to a new, empty one, and so does not need to be persisted. */
     public boolean isBlank()
     {
-        return clients.isEmpty() && !isForgetful && 0 == forgottenIncarnation;
+        return clients.isEmpty() && !isForgetful && 0 == forgottenIncarnation && !limits.isEnlarged();
     }
 
     EpochRuns epochs()
@@ -426,6 +493,7 @@ public final class ClientWindows
     {
         final ClientWindows copy = new ClientWindows();
         copy.epochs.copyFrom(epochs);
+        copy.limits = limits;
         copy.frames = frames;
         copy.isForgetful = isForgetful;
         copy.forgottenIncarnation = forgottenIncarnation;

@@ -19,6 +19,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Encodes and decodes a market's deduplication table. The manual's file-formats.md describes the layout. The encoding is
  * deterministic, and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
+ * <p>
+ * Releases up to 0.3.0 reject a table that exceeds the default limits, and any additional field. An enlarged table is therefore
+ * stored within those limits, and what remains goes into an <i>extension</i>: leading epochs with the first txid 0, which cover no
+ * frame, and which those releases ignore.
  */
 @Internal
 public final class ClientWindowsCodec
@@ -30,6 +34,11 @@ public final class ClientWindowsCodec
     private static final int MARKET_CRC_OFFSET =
         MessageHeaderEncoder.ENCODED_LENGTH + MarketClientsEncoder.crc32cEncodingOffset();
     private static final int PACKED_LENGTH_OFFSET = MARKET_LENGTH - MarketClientsEncoder.clientsHeaderLength();
+    /** The longest packed table that a {@code .clients} file may contain. */
+    public static final int PACKED_LENGTH_MAX = 16 << 20;
+
+    /** The limit for a snapshot's table, which must fit into a HistoryBase entry together with the epoch chain. */
+    private static final int SNAPSHOT_PACKED_LENGTH_MAX = 768 << 10;
     private static final int VARINT_BITS = 7;
     private static final int VARINT_MORE = 1 << VARINT_BITS;
     private static final int VARINT_LENGTH_MAX = 10;
@@ -37,6 +46,7 @@ public final class ClientWindowsCodec
     private final Crc32c crc = new Crc32c();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MarketClientsEncoder marketEncoder = new MarketClientsEncoder();
+    private final ExpandableArrayBuffer extension = new ExpandableArrayBuffer();
     private long[] clientIds = new long[0];
     private MutableDirectBuffer target;
     private DirectBuffer source;
@@ -55,12 +65,19 @@ public final class ClientWindowsCodec
     public int encodeMarket(
         final MutableDirectBuffer buffer, final int offset, final long marketId, final ClientWindows windows)
     {
+        return encodeMarket(buffer, offset, marketId, windows, PACKED_LENGTH_MAX);
+    }
+
+    private int encodeMarket(
+        final MutableDirectBuffer buffer, final int offset, final long marketId, final ClientWindows windows, final int packedMax)
+    {
         marketEncoder.wrapAndApplyHeader(buffer, offset, headerEncoder)
             .marketId(marketId)
             .forgottenIncarnation(windows.forgottenIncarnation())
             .crc32c(0)
             .forgetful(windows.isForgetful() ? BooleanType.T : BooleanType.F);
-        final int packed = encode(windows, buffer, offset + MARKET_LENGTH);
+        final int packed = windows.limits().isEnlarged() ?
+            encodeEnlarged(windows, buffer, offset + MARKET_LENGTH, packedMax) : encode(windows, buffer, offset + MARKET_LENGTH);
         buffer.putInt(offset + PACKED_LENGTH_OFFSET, packed, LITTLE_ENDIAN);
         final int length = MARKET_LENGTH + packed;
         buffer.putInt(offset + MARKET_CRC_OFFSET, crc.compute(buffer, offset, length), LITTLE_ENDIAN);
@@ -68,11 +85,12 @@ public final class ClientWindowsCodec
         return length;
     }
 
-    /** Encodes one market's table as a MarketClients message in a new array. */
+    /** Encodes one market's table as a MarketClients message in a new array, for a snapshot's header. */
     static byte[] encode(final long marketId, final ClientWindows windows)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final byte[] bytes = new byte[new ClientWindowsCodec().encodeMarket(buffer, 0, marketId, windows)];
+        final byte[] bytes =
+            new byte[new ClientWindowsCodec().encodeMarket(buffer, 0, marketId, windows, SNAPSHOT_PACKED_LENGTH_MAX)];
         buffer.getBytes(0, bytes);
 
         return bytes;
@@ -160,7 +178,7 @@ public final class ClientWindowsCodec
     }
 
     /**
-     * Packs a table, without a message header or checksum.
+     * Packs a table, without its limits, a message header or a checksum.
      *
      * @param windows the table to pack.
      * @param buffer  the destination; must be expandable or large enough.
@@ -169,9 +187,53 @@ public final class ClientWindowsCodec
      */
     int encode(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset)
     {
+        return encode(windows, buffer, offset, 0);
+    }
+
+    /** Packs a table with its extension, from which the oldest frames are left out if the result would be too long. */
+    private int encodeEnlarged(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset, final int lengthMax)
+    {
+        if (windows.fitsDefaultLimits())
+        {
+            return encode(windows, buffer, offset, encodeExtension(windows.limits(), null));
+        }
+
+        final ClientWindows reduced = windows.copyWithDefaultLimits();
+        ClientWindows whole = windows;
+        int length = encode(reduced, buffer, offset, encodeExtension(windows.limits(), whole));
+        while (length > lengthMax && null != whole)
+        {
+            whole = whole.copy();
+            whole.evictDownTo(whole.frameCount() * 3 / 4);
+            whole = whole.frameCount() > reduced.frameCount() ? whole : null;
+            length = encode(reduced, buffer, offset, encodeExtension(windows.limits(), whole));
+        }
+
+        return length;
+    }
+
+    /** Writes the limits and the table, unless that is null, to {@link #extension}. Returns the number of 8-byte words. */
+    private int encodeExtension(final DeduplicationLimits limits, final ClientWindows whole)
+    {
+        target = extension;
+        cursor = 0;
+        putVarint(limits.sequenceSpan());
+        putVarint(limits.framesMax());
+        putVarint(null == whole ? 0 : 1);
+        if (null != whole)
+        {
+            encode(whole, extension, cursor);
+        }
+        extension.putLong(cursor, 0);
+
+        return (cursor + Long.BYTES - 1) / Long.BYTES;
+    }
+
+    private int encode(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset, final int extensionWords)
+    {
         target = buffer;
         cursor = offset;
-        encode(windows.epochs(), windows.oldestTxid());
+        encode(windows.epochs(), windows.oldestTxid(), extensionWords);
         final int count = windows.clientCount();
         clientIds = clientIds.length < count ? new long[2 * count] : clientIds;
         windows.sortedIds(clientIds);
@@ -184,16 +246,22 @@ public final class ClientWindowsCodec
         return cursor - offset;
     }
 
-    private void encode(final EpochRuns epochs, final long oldestTxid)
+    private void encode(final EpochRuns epochs, final long oldestTxid, final int extensionWords)
     {
         final int first = 0 == oldestTxid ? epochs.size() : Math.max(0, epochs.runOf(oldestTxid));
-        putVarint(epochs.size() - first);
+        putVarint((long)extensionWords + epochs.size() - first);
+        for (int i = 0; i < extensionWords; i++)
+        {
+            putVarint(0);
+            putLong(extension.getLong(i * Long.BYTES, LITTLE_ENDIAN));
+        }
         long previous = 0;
         for (int i = first; i < epochs.size(); i++)
         {
-            putVarint(epochs.firstTxid(i) - previous);
+            final long firstTxid = Math.max(1, epochs.firstTxid(i)); // An invalid txid 0 must not look like an extension.
+            putVarint(firstTxid - previous);
             putLong(epochs.epoch(i));
-            previous = epochs.firstTxid(i);
+            previous = firstTxid;
         }
     }
 
@@ -269,14 +337,18 @@ public final class ClientWindowsCodec
         end = offset + length;
         try
         {
-            decodeEpochs(windows.epochs());
-            final int clients = count(ClientWindows.CLIENTS_MAX);
-            for (int i = 0; i < clients; i++)
+            final int epochCount = count(end - cursor);
+            int words = 0;
+            for (; words < epochCount && cursor < end && 0 == source.getByte(cursor); words++)
             {
-                windows.restore(decodeClient());
+                cursor++;
+                extension.putLong(words * Long.BYTES, nextLong(), LITTLE_ENDIAN);
             }
 
-            return cursor == end && windows.frameCount() <= ClientWindows.FRAMES_MAX;
+            final boolean isInExtension = words > 0 && new ClientWindowsCodec().decodeExtension(windows, extension, words);
+            decodeTable(isInExtension ? new ClientWindows() : windows, epochCount - words, DeduplicationLimits.DEFAULT);
+
+            return cursor == end;
         }
         catch (final IndexOutOfBoundsException ex)
         {
@@ -284,9 +356,35 @@ public final class ClientWindowsCodec
         }
     }
 
-    private void decodeEpochs(final EpochRuns epochs)
+    /** Decodes the limits, and returns whether the extension also had the table's contents. */
+    private boolean decodeExtension(final ClientWindows windows, final DirectBuffer buffer, final int words)
     {
-        final int count = count(end - cursor);
+        source = buffer;
+        cursor = 0;
+        end = words * Long.BYTES;
+        windows.enlarge(new DeduplicationLimits(count(DeduplicationLimits.SEQUENCE_SPAN_MAX),
+            Math.max(ClientWindows.FRAMES_MAX, count(DeduplicationLimits.FRAMES_MAX))));
+        final boolean hasTable = 1 == count(1);
+        if (hasTable)
+        {
+            decodeTable(windows, count(end - cursor), windows.limits());
+        }
+
+        return hasTable;
+    }
+
+    private void decodeTable(final ClientWindows windows, final int epochCount, final DeduplicationLimits limits)
+    {
+        decodeEpochs(windows.epochs(), epochCount);
+        final int clients = count(ClientWindows.CLIENTS_MAX);
+        for (int i = 0; i < clients; i++)
+        {
+            windows.restore(decodeClient(Math.min(limits.clientFramesMax(), limits.framesMax() - windows.frameCount())));
+        }
+    }
+
+    private void decodeEpochs(final EpochRuns epochs, final int count)
+    {
         long txid = 0;
         for (int i = 0; i < count; i++)
         {
@@ -295,7 +393,7 @@ public final class ClientWindowsCodec
         }
     }
 
-    private ClientWindow decodeClient()
+    private ClientWindow decodeClient(final int framesMax)
     {
         final long clientId = nextLong();
         final ClientWindow client = new ClientWindow(clientId, 0 != nextByte());
@@ -303,7 +401,7 @@ public final class ClientWindowsCodec
         long txid = varint();
         client.restoreDropped(sequence, txid);
         decodeIncarnations(client);
-        final int frames = count(ClientWindow.CAPACITY);
+        final int frames = count(framesMax);
         for (int i = 0; i < frames; i++)
         {
             final long step = varint();

@@ -1,15 +1,17 @@
 package io.belay.journal;
 
+import io.belay.wire.FrameBatch;
+
 import java.util.function.Consumer;
 
 /**
- * A queue of the client sequence, txid and payload checksum of fewer than 65,536 frames, oldest first. Not thread-safe, even
+ * A queue of the client sequence, txid and payload checksum of fewer than 262,144 frames, oldest first. Not thread-safe, even
  * for reads.
  * <p>
  * Sequences and txids are stored as <i>steps</i>, the differences from the previous frame, and only where a step changes. So a
  * frame takes 4 bytes in a run of equal steps, such as a batch, and otherwise 12. A change is one word:
  * <pre>
- *   63              36 35        16 15                          0
+ *   63              38 37        18 17                          0
  *  | sequence step    | txid step  | low bits of the frame number |
  * </pre>
  * If the steps do not fit, both fields are 0 and the steps follow in two more words.
@@ -21,9 +23,12 @@ final class FrameRing
 {
     private static final int CRCS_MIN = 16;
     private static final int CRCS_GROWTH = 16;
+    /** From this length on, the arrays only double. */
+    private static final int LARGE_LENGTH = CRCS_MIN * CRCS_GROWTH * CRCS_GROWTH;
     private static final int CHANGES_MIN = 8;
     private static final int CHANGES_GROWTH = 8;
-    private static final int NUMBER_BITS = Character.SIZE;
+    private static final int NUMBER_BITS = 18;
+    private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
     private static final int TXID_BITS = 20;
     private static final int SEQUENCE_BITS = Long.SIZE - TXID_BITS - NUMBER_BITS;
 
@@ -67,11 +72,7 @@ final class FrameRing
 
     void add(final long sequence, final long txid, final int crc)
     {
-        if (size() == crcs.length)
-        {
-            resizeCrcs(CRCS_GROWTH * crcs.length);
-        }
-
+        reserve(1);
         if (sequence - tail.sequence != tail.sequenceStep || txid - tail.txid != tail.txidStep)
         {
             addChange(sequence - tail.sequence, txid - tail.txid);
@@ -83,9 +84,35 @@ final class FrameRing
         tail.txid = txid;
     }
 
+    /** Adds the frames of a batch, which have consecutive sequences and txids. */
+    void addAll(final long firstSequence, final long firstTxid, final FrameBatch batch)
+    {
+        reserve(batch.count());
+        batch.rewind();
+        for (int i = 0; i < 2 && batch.next(); i++) // The steps do not change after the second frame.
+        {
+            add(firstSequence + i, firstTxid + i, batch.payloadCrc());
+        }
+
+        int count = 0;
+        while (batch.next())
+        {
+            crcs[((int)tail.count + count++) & (crcs.length - 1)] = batch.payloadCrc();
+        }
+        tail.skip(count);
+    }
+
+    private void reserve(final int frames)
+    {
+        while (size() + frames > crcs.length)
+        {
+            resizeCrcs(crcs.length * (crcs.length < LARGE_LENGTH ? CRCS_GROWTH : 2));
+        }
+    }
+
     private void addChange(final long sequenceStep, final long txidStep)
     {
-        final long number = (char)tail.count;
+        final long number = tail.count & NUMBER_MASK;
         if (0 == sequenceStep >>> SEQUENCE_BITS && 0 == txidStep >>> TXID_BITS && 0 != txidStep)
         {
             addWord((((sequenceStep << TXID_BITS) | txidStep) << NUMBER_BITS) | number);
@@ -106,7 +133,7 @@ final class FrameRing
         if (tail.nextChange - head.nextChange == changes.length)
         {
             // Only the rare three-word changes need more words than there are frames.
-            resizeChanges(changes.length * (changes.length < crcs.length ? CHANGES_GROWTH : 2));
+            resizeChanges(changes.length * (changes.length < Math.min(crcs.length, LARGE_LENGTH) ? CHANGES_GROWTH : 2));
         }
 
         changes[tail.nextChange++ & (changes.length - 1)] = word;
@@ -119,7 +146,7 @@ final class FrameRing
 
     private void advance(final Cursor cursor)
     {
-        if (cursor.nextChange != tail.nextChange && (char)word(cursor.nextChange) == (char)cursor.count)
+        if (cursor.nextChange != tail.nextChange && 0 == remainingInRun(cursor))
         {
             final long steps = word(cursor.nextChange++) >>> NUMBER_BITS;
             cursor.sequenceStep = 0 == steps ? word(cursor.nextChange++) : steps >>> TXID_BITS;
@@ -142,16 +169,17 @@ final class FrameRing
         while (reader.count < count)
         {
             advance(reader);
-            reader.skip(Math.min(remainingInRun(), count - reader.count));
+            reader.skip(Math.min(remainingInRun(reader), count - reader.count));
         }
 
         return reader;
     }
 
-    /** Returns the number of frames after the reader that have its steps. */
-    private long remainingInRun()
+    /** Returns the number of frames after a cursor that have its steps. */
+    private long remainingInRun(final Cursor cursor)
     {
-        return reader.nextChange == tail.nextChange ? tail.count - reader.count : (char)(word(reader.nextChange) - reader.count);
+        return cursor.nextChange == tail.nextChange ?
+            tail.count - cursor.count : (word(cursor.nextChange) - cursor.count) & NUMBER_MASK;
     }
 
     /** Returns the first index at or after {@code from} that has the sequence, or -1. */
@@ -160,7 +188,7 @@ final class FrameRing
         for (int i = from; i < size(); i = lastReadIndex() + 1)
         {
             seek(i);
-            final long remaining = remainingInRun();
+            final long remaining = remainingInRun(reader);
             if (remaining > 0 && reader.sequenceStep > 0)
             {
                 final long distance = (sequence - reader.sequence) / reader.sequenceStep;
@@ -181,6 +209,27 @@ final class FrameRing
         assert size() > 0 : "the deduplication window is empty after txid " + head.txid;
 
         advance(head);
+    }
+
+    /**
+     * Removes up to {@code countMax} of the oldest frames, as long as their sequences are consecutive and at most
+     * {@code sequenceMax}. Takes constant time, and may stop earlier. Returns 0 only if the oldest sequence is too high.
+     */
+    int removeOldestRun(final int countMax, final long sequenceMax)
+    {
+        assert countMax > 0 && countMax <= size() : "removing " + countMax + " of " + size() + " frames";
+        final boolean isLimited = Long.MAX_VALUE != sequenceMax;
+        if (isLimited && sequence(0) > sequenceMax)
+        {
+            return 0;
+        }
+
+        advance(head);
+        final long more = 1 != head.sequenceStep || head.sequence < 0 ? 0 :
+            Math.min(Math.min(countMax - 1L, remainingInRun(head)), sequenceMax - head.sequence);
+        head.skip(more);
+
+        return 1 + (int)more;
     }
 
     long removedSequence()
@@ -204,7 +253,7 @@ final class FrameRing
     {
         while (crcs.length > CRCS_MIN && size() <= crcs.length / (2 * CRCS_GROWTH))
         {
-            resizeCrcs(crcs.length / CRCS_GROWTH);
+            resizeCrcs(crcs.length / (crcs.length > LARGE_LENGTH ? 2 : CRCS_GROWTH));
             int words = CHANGES_MIN;
             while (words < tail.nextChange - head.nextChange)
             {

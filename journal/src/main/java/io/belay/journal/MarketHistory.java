@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * deduplication table. Not thread-safe.
  * <p>
  * The state depends only on the market's entries and their order. A Superseded entry rolls the state back, so that it reflects
- * the live history. Only the highest epoch, the highest timestamp and the clock ceiling are never rolled back.
+ * the live history. Only the highest epoch, the highest timestamp, the clock ceiling and the size of the deduplication table are
+ * never rolled back.
  */
 @PublicApi
 public final class MarketHistory
@@ -89,7 +90,7 @@ public final class MarketHistory
             case Entry.WAL_FRAME -> onFrame(buffer, offset);
             case Entry.EPOCH_START -> onEpochStart(buffer, offset);
             case Entry.EPOCH_ESTABLISHED -> chain.establish(lastEpoch);
-            case Entry.CEILING_LEASE -> ceilingMs = Math.max(ceilingMs, Entry.firstWord(buffer, offset));
+            case Entry.CEILING_LEASE -> onCeilingLease(Entry.firstWord(buffer, offset), Entry.secondWord(buffer, offset));
             case Entry.CLIENT_SESSION -> currentClients().onSession(
                 Entry.firstWord(buffer, offset), Entry.secondWord(buffer, offset), lastPosition,
                 Entry.txid(buffer, offset));
@@ -159,6 +160,15 @@ public final class MarketHistory
         return length > available ? -1 : length;
     }
 
+    private void onCeilingLease(final long leaseMs, final long windows)
+    {
+        ceilingMs = Math.max(ceilingMs, leaseMs);
+        if (0 != windows)
+        {
+            currentClients().enlarge(clients.limits().covering(windows));
+        }
+    }
+
     private void onEpochStart(final DirectBuffer buffer, final int offset)
     {
         chain.add(
@@ -209,8 +219,6 @@ public final class MarketHistory
     {
         final DirectBuffer buffer = batch.buffer();
         final int offset = batch.offset();
-        final long clientId = Entry.firstWord(buffer, offset);
-        final long firstSequence = Entry.secondWord(buffer, offset);
         final long firstTxid = Entry.txid(buffer, offset);
         final int lastIndex = batch.count() - 1;
 
@@ -221,12 +229,7 @@ public final class MarketHistory
         lastHlc = Math.max(lastHlc, Entry.hlc(buffer, offset) + lastIndex);
         committedTxid = Math.max(Entry.committedTxid(buffer, offset), committedTxid);
 
-        batch.rewind();
-        while (batch.next())
-        {
-            currentClients().onFrame(clientId, firstSequence + batch.index(), firstTxid + batch.index(), lastEpoch,
-                batch.payloadCrc());
-        }
+        currentClients().onBatch(batch);
     }
 
     /**

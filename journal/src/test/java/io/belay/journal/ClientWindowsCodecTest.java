@@ -139,7 +139,7 @@ class ClientWindowsCodecTest
         for (final ClientWindow client : expected.clientsInOrder())
         {
             assertEquals(client.highestSequence(), found.lastSequence(client.clientId()), words);
-            assertEquals(client.floor(), found.client(client.clientId()).floor(), words);
+            assertEquals(client.floor(expected.limits()), found.client(client.clientId()).floor(found.limits()), words);
             assertEquals(client.incarnation(), found.incarnation(client.clientId()), words);
             for (int i = 0; i < client.size(); i += 7)
             {

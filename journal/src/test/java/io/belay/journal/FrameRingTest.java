@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrameRingTest
 {
     /** Includes the limits of the one-word encoding. */
-    private static final long[] STEPS = {0, -1, 1_000, (1 << 20) - 1, 1 << 20, (1 << 28) - 1, 1 << 28, Long.MIN_VALUE};
+    private static final long[] STEPS = {0, -1, 1_000, (1 << 20) - 1, 1 << 20, (1 << 26) - 1, 1 << 26, Long.MIN_VALUE};
 
     private record Frame(long sequence, long txid, int crc)
     {
@@ -117,14 +117,14 @@ class FrameRingTest
     void shouldDecodeAChangeAfterARunLongerThanItsFrameNumberCanCount()
     {
         final FrameRing ring = new FrameRing();
-        for (int i = 0; i < 300_000; i++)
+        for (int i = 0; i < 600_000; i++)
         {
-            ring.add(i + i / 70_000, i, i);
+            ring.add(i + i / 270_000, i, i);
             final int oldest = i - ClientWindow.CAPACITY;
             if (oldest >= 0)
             {
                 ring.removeOldest();
-                assertEquals(oldest + oldest / 70_000, ring.removedSequence());
+                assertEquals(oldest + oldest / 270_000, ring.removedSequence());
             }
         }
     }

@@ -29,7 +29,8 @@ import org.agrona.DirectBuffer;
  * <li>{@link #EPOCH_START} and {@link #EPOCH_ESTABLISHED}: journal ids of the owner and the standby.</li>
  * <li>{@link #SUPERSEDED}: last superseded position and txid.</li>
  * <li>{@link #SNAPSHOT_MARK}: the snapshot's txid and length.</li>
- * <li>{@link #CEILING_LEASE} and {@link #HISTORY_BASE}: clock ceiling in Unix milliseconds; the second word is reserved.</li>
+ * <li>{@link #CEILING_LEASE} and {@link #HISTORY_BASE}: clock ceiling in Unix milliseconds. The second word is 0, or in the
+ *     former the owner's limits on appends in flight.</li>
  * <li>{@link #CLIENT_SESSION}: client id and incarnation.</li>
  * </ul>
  * <p>

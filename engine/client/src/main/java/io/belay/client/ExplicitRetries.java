@@ -132,13 +132,22 @@ final class ExplicitRetries
     /** Returns the index of a sequence, or its insertion point. */
     private int indexOf(final long sequence)
     {
-        int index = attempts.size();
-        while (index > 0 && attempts.get(index - 1).sequence >= sequence)
+        int low = 0;
+        int high = attempts.size();
+        while (low < high)
         {
-            index--;
+            final int middle = (low + high) >>> 1;
+            if (attempts.get(middle).sequence < sequence)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
-        return index;
+        return low;
     }
 
     Attempt get(final long sequence)
@@ -151,8 +160,11 @@ final class ExplicitRetries
     Attempt remove(final long sequence)
     {
         final Attempt attempt = get(sequence);
-        attempts.remove(attempt);
-        retainedBytes -= null == attempt || null == attempt.bytes ? 0 : attempt.bytes.length;
+        if (null != attempt)
+        {
+            attempts.remove(indexOf(sequence));
+            retainedBytes -= null == attempt.bytes ? 0 : attempt.bytes.length;
+        }
 
         return attempt;
     }
@@ -204,7 +216,7 @@ final class ExplicitRetries
     /** Returns whether a retry of this market is waiting to be resent. Later appends must not overtake it. */
     boolean hasDue(final Market market)
     {
-        return hasDue(market, attempts.size());
+        return retainedBytesMax > 0 && hasDue(market, attempts.size());
     }
 
     private boolean hasDue(final Market market, final int end)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 
 import io.belay.journal.ClientWindows;
+import io.belay.journal.Remembered;
 import org.junit.jupiter.api.Test;
 
 /** A retried append gets the outcome of its first attempt, and is never stored twice. */
@@ -51,6 +52,56 @@ class RetryTest
         cluster.run(20);
 
         assertEquals("1 REFUSED TOO_OLD", cluster.outcomes.get(cluster.outcomes.size() - 1));
+    }
+
+    @Test
+    void shouldNotCountControlEntriesAgainstEqualWindows()
+    {
+        cluster.marketWindow = cluster.clientWindow;
+        live();
+        cluster.betaAcks.block(true);
+        for (int i = 0; i < cluster.clientWindow; i++)
+        {
+            cluster.append("x"); // The first one is preceded by a ClientSession entry.
+        }
+        cluster.run(10);
+        assertEquals(List.of(), cluster.outcomes);
+
+        cluster.betaAcks.block(false);
+        cluster.run(10);
+        assertEquals(cluster.clientWindow, cluster.durable.size());
+    }
+
+    @Test
+    void shouldDeduplicateAWholeLargeWindowAtAnOwnerWithASmallerOne()
+    {
+        final int window = 16_384;
+        cluster.clientWindow = window;
+        cluster.marketWindow = window;
+        live();
+        for (int i = 1; i <= window; i++)
+        {
+            cluster.append("x");
+            cluster.run(0 == i % 64 ? 4 : 0);
+        }
+        cluster.killAlpha();
+        cluster.killBeta();
+        cluster.clientWindow = TestCluster.CLIENT_WINDOW;
+        live();
+        cluster.outcomes.clear();
+
+        for (int i = 1; i <= window; i++)
+        {
+            cluster.retry(i, "x");
+            cluster.run(0 == i % 64 ? 4 : 0);
+        }
+
+        final ClientWindows atStandby = cluster.betaJournal.markets().get(cluster.market.marketId()).clients();
+        for (int i = 1; i <= window; i++)
+        {
+            assertEquals(i + " DURABLE again as " + i, cluster.outcomes.get(i - 1));
+            assertEquals(Remembered.KNOWN, atStandby.find(CLIENT, i));
+        }
     }
 
     @Test

@@ -85,6 +85,8 @@ public final class TestCluster
     public OwnerView view;
     public ReplicaView alphaView;
     public ReplicaView betaView;
+    public int clientWindow = CLIENT_WINDOW;
+    public int marketWindow = MARKET_WINDOW;
     public long nowNs = 1;
     public long wallAheadMs;
     public long sessionId;
@@ -145,7 +147,7 @@ public final class TestCluster
         alphaView = alpha.addMarket(market);
 
         owner = new OwnerAgent(
-            new OwnerConfig(ALPHA, "alpha", FRAME_LENGTH_MAX, CLIENT_WINDOW, MARKET_WINDOW, HEARTBEAT_NS,
+            new OwnerConfig(ALPHA, "alpha", FRAME_LENGTH_MAX, clientWindow, marketWindow, HEARTBEAT_NS,
                 REPLICA_TIMEOUT_NS, DISK_TIMEOUT_NS, RETRY_NS),
             instance,
             () -> nowNs,

@@ -38,7 +38,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ClientsFile
 {
     private static final int WRITE_BYTES = 1 << 20;
-    private static final int CLIENTS_BYTES_MAX = 16 << 20;
     private static final int HEAD_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + ClientWindowsEncoder.BLOCK_LENGTH;
     private static final int HEAD_CRC_OFFSET =
         MessageHeaderEncoder.ENCODED_LENGTH + ClientWindowsEncoder.crc32cEncodingOffset();
@@ -120,7 +119,7 @@ public final class ClientsFile
     {
         final byte[] fixed = in.readNBytes(ClientWindowsCodec.MARKET_LENGTH);
         final int length = ClientWindowsCodec.packedLength(fixed);
-        if (length < 0 || length > CLIENTS_BYTES_MAX)
+        if (length < 0 || length > ClientWindowsCodec.PACKED_LENGTH_MAX)
         {
             return false;
         }

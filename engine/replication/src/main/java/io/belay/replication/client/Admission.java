@@ -199,7 +199,7 @@ public final class Admission
         {
             if (RefusalCode.SEQUENCE_USED == refusal)
             {
-                session.markUsedByAnother(append.clientSequence);
+                session.markUsedByAnother(append.clientSequence, sessions.windowMax());
             }
 
             return refusal;
@@ -295,7 +295,8 @@ public final class Admission
         if (Attempt.FIRST == append.attempt &&
             isKnown(log.history().clients().find(append.session.clientId, append.clientSequence)))
         {
-            append.session.markUsedByAnother(append.clientSequence); // A retry could not detect this conflict, so record it now.
+            // A retry could not detect this conflict, so record it now.
+            append.session.markUsedByAnother(append.clientSequence, sessions.windowMax());
         }
 
         return OwnerState.LIVE == market.state() ? RefusalCode.OUT_OF_TURN : notLiveCode();

@@ -54,6 +54,19 @@ final class AppendRun implements FrameRun
         }
     }
 
+    /** Removes the first appends, and returns the total length of their payloads. */
+    int removeFirst(final int removed)
+    {
+        int bytes = 0;
+        for (int i = 0; i < removed; i++)
+        {
+            bytes += first.length;
+            removeFirst();
+        }
+
+        return bytes;
+    }
+
     private void moveTo(final int headerOffset)
     {
         first.offset = headerOffset + HEADER_LENGTH;

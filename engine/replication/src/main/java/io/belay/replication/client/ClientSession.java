@@ -156,9 +156,9 @@ public final class ClientSession
      * Records that an earlier incarnation of the client has used a sequence, so that all retries with that sequence are refused
      * too.
      */
-    void markUsedByAnother(final long clientSequence)
+    void markUsedByAnother(final long clientSequence, final int window)
     {
-        if (ClientWindows.WINDOW == usedByOthers.size())
+        if (Math.max(ClientWindows.WINDOW, 2 * window) == usedByOthers.size())
         {
             usedByOthers.clear(); // The set exceeds what a client may have in flight, so those sequences will not be retried.
         }

@@ -280,4 +280,9 @@ public final class ClientSessions
 
         session.unsentOutcomes.add(kind, code, marketId, clientSequence);
     }
+
+    int windowMax()
+    {
+        return config.clientWindowMax();
+    }
 }

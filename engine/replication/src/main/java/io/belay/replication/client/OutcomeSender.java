@@ -94,11 +94,8 @@ public final class OutcomeSender
     {
         final ClientSession session = run.first.session;
         final long firstPosition = pending.lastPosition() - count + 1;
-        for (int i = 0; i < count; i++)
-        {
-            pending.assign(firstPosition + i, session, run.first.clientSequence, arrivalNs, run.first.length);
-            run.removeFirst();
-        }
+        final long firstSequence = run.first.clientSequence;
+        pending.assign(firstPosition, session, firstSequence, arrivalNs, run.removeFirst(count));
         earlyAcks.onAwaited(firstPosition);
         appendCount += count;
         session.addInFlight(run.marketId, count);
@@ -229,10 +226,7 @@ public final class OutcomeSender
         }
 
         log.commit(pending.txid(position + count - 1));
-        for (int i = 0; i < count; i++)
-        {
-            pending.removeFirst();
-        }
+        pending.removeFirst(count);
 
         return true;
     }

@@ -174,12 +174,12 @@ public final class EntryPublisher
         return offerEntry(numbers, established.limit());
     }
 
-    /** Writes an entry that raises the clock ceiling. */
-    DirectBuffer ceilingLease(final EntryNumbers numbers, final long ceilingMs)
+    /** Writes an entry that raises the clock ceiling, and declares the owner's windows unless they are 0. */
+    DirectBuffer ceilingLease(final EntryNumbers numbers, final long ceilingMs, final long windows)
     {
         ceilingLease.wrapAndApplyHeader(staging, 0, header)
             .ceiling(ceilingMs)
-            .reserved(0);
+            .reserved(windows);
 
         return offerEntry(numbers, ceilingLease.limit());
     }

@@ -2,6 +2,7 @@ package io.belay.replication.log;
 
 import io.belay.clock.Hlc;
 import io.belay.clock.HybridLogicalClock;
+import io.belay.journal.ClientWindows;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
@@ -31,6 +32,7 @@ public final class MarketLog
     private long epoch;
     private long committedTxid;
     private long epochStartPosition;
+    private boolean mustDeclareWindows;
     /**
      * The last epoch that this process started. The local clock has issued all of that epoch's timestamps, so it need not skip to
      * the epoch's ceiling.
@@ -123,6 +125,20 @@ public final class MarketLog
         epoch = termEpoch;
         entries = stream;
         lease.begin();
+        mustDeclareWindows = 0 != windowsToDeclare();
+    }
+
+    /**
+     * Returns this node's limits on appends in flight, or 0 if the default deduplication table covers them. Every CeilingLease
+     * carries them, so that all replicas enlarge their tables at the same entry, whatever their own settings.
+     */
+    private long windowsToDeclare()
+    {
+        final int clientWindow = node.config().clientWindowMax();
+        final long marketWindow = node.config().marketWindowMax();
+        final boolean isCovered = 2 * clientWindow <= ClientWindows.WINDOW && 2 * marketWindow <= ClientWindows.FRAMES_MAX;
+
+        return isCovered ? 0 : (marketWindow << Integer.SIZE) | clientWindow;
     }
 
     /**
@@ -138,6 +154,11 @@ public final class MarketLog
     public Outcome frame(
         final long clientId, final long clientSequence, final DirectBuffer source, final int offset, final int length)
     {
+        if (mustDeclareWindows)
+        {
+            awaitCeiling(); // If this fails, the next frame tries again.
+        }
+
         final long hlc = node.clock().next(lease.bound());
         if (hlc < 0)
         {
@@ -158,10 +179,10 @@ public final class MarketLog
         return Outcome.WRITTEN;
     }
 
-    /** Returns the maximum length of a batch in the current term, or 0 if a replica does not accept batches. */
+    /** Returns the maximum length of a batch in the current term, or 0 if the next frame must be written singly. */
     public int batchLengthMax()
     {
-        return entries.batchLengthMax();
+        return mustDeclareWindows ? 0 : entries.batchLengthMax();
     }
 
     /** Writes the first frames of a run as one batch. Returns false, having written none, if the clock or the stream refuses. */
@@ -175,11 +196,7 @@ public final class MarketLog
         }
 
         history.onBatch(batch);
-        final long nowNs = node.nanoTime();
-        for (int i = 0; i < count; i++)
-        {
-            written.add(next.position + i, epoch, next.txid + i, firstHlc + i, nowNs);
-        }
+        written.addAll(next.position, epoch, next.txid, firstHlc, node.nanoTime(), count);
 
         return true;
     }
@@ -279,11 +296,13 @@ public final class MarketLog
     private boolean raiseCeiling(final long ceilingMs)
     {
         final long hlc = nextControlTimestamp();
-        if (hlc < 0 || !recordControlEntry(entries.ceilingLease(prepareNext(hlc, history.lastTxid()), ceilingMs)))
+        if (hlc < 0 ||
+            !recordControlEntry(entries.ceilingLease(prepareNext(hlc, history.lastTxid()), ceilingMs, windowsToDeclare())))
         {
             return false;
         }
 
+        mustDeclareWindows = false;
         lease.propose(next.position, ceilingMs);
 
         return true;

@@ -7,7 +7,7 @@ package io.belay.replication.log;
  * @param nodeName            the name of this node.
  * @param frameLengthMax      the maximum payload length of a frame, in bytes.
  * @param clientWindowMax     the maximum number of appends in flight per client session and market.
- * @param marketWindowMax     the number of uncommitted entries in a market at which further appends are refused.
+ * @param marketWindowMax     the number of uncommitted frames in a market at which further appends are refused.
  * @param heartbeatIntervalNs the interval between heartbeats on a WAL stream.
  * @param replicaTimeoutNs    the time without a message after which a standby is considered unresponsive.
  * @param diskTimeoutNs       the time without progress after which the local journal is considered stalled.

@@ -15,5 +15,11 @@ public interface WrittenEntries
      *
      * @param txid the txid of a frame, or {@link #NO_TXID}.
      */
-    void add(long position, long epoch, long txid, long hlc, long nowNs);
+    default void add(final long position, final long epoch, final long txid, final long hlc, final long nowNs)
+    {
+        addAll(position, epoch, txid, hlc, nowNs, 1);
+    }
+
+    /** Adds entries with consecutive positions, txids and timestamps, given those of the first. */
+    void addAll(long position, long epoch, long txid, long hlc, long nowNs, int count);
 }
