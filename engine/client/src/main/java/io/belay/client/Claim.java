@@ -54,6 +54,12 @@ final class Claim
         return session.requests().claimOffset();
     }
 
+    /** Returns the session of the open claim, or of the last one. */
+    Session session()
+    {
+        return session;
+    }
+
     int length()
     {
         return length;

@@ -342,6 +342,8 @@ final class ClientCore implements Session.Listener
             autoResender.retain(sequence, buffer, offset, length);
         }
 
+        session.onAppended(inFlight.count());
+
         return inFlight.add(market, nowNs);
     }
 
@@ -414,6 +416,7 @@ final class ClientCore implements Session.Listener
             autoResender.retain(inFlight.nextSequence(), claim.buffer(), claim.offset(), claim.length());
         }
         claim.commit(market, nowNs);
+        claim.session().onAppended(inFlight.count());
         inFlight.add(market, nowNs);
     }
 
@@ -482,6 +485,12 @@ final class ClientCore implements Session.Listener
     public void onGranted()
     {
         ownerLocator.queryNow(clock.nanoTime());
+    }
+
+    @Override
+    public boolean isClaimOpen()
+    {
+        return claim.isOpen();
     }
 
     @Override

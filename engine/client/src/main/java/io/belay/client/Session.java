@@ -34,6 +34,15 @@ final class Session implements ResponseAdapter.Listener
     /** The timeout for opening a remote session. No local driver counter shows that a remote node has died before responding. */
     private static final long REMOTE_OPEN_TIMEOUT_NS = 3_000_000_000L;
 
+    /** An append counts as pipelined if at least this many others are in flight. */
+    static final int PIPELINED_IN_FLIGHT_MIN = 16;
+
+    /**
+     * The number of pipelined appends after which a client that does not batch asks for outcome ranges and stored batches. The
+     * nodes then end their journal files early to change the format, which a light load would not repay.
+     */
+    static final int PIPELINED_APPENDS_MIN = 65_536;
+
     private final NodeConnection connection;
     private final ResponseStreamMonitor source;
     private final Listener listener;
@@ -46,6 +55,8 @@ final class Session implements ResponseAdapter.Listener
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
     private boolean isEarlyAckRequestPending;
+    private boolean isBatching;
+    private long pipelinedCount;
     private long wantedFeatures;
     /** The features that both sides support, but that have not been announced to the node yet. */
     private long pendingFeatures;
@@ -78,6 +89,9 @@ final class Session implements ResponseAdapter.Listener
 
         /** Returns whether messages must stay in the stream for now, because an application's handler has thrown. */
         boolean isDeliverySuspended();
+
+        /** Returns whether the application has claimed space in a request stream, which then takes no other message. */
+        boolean isClaimOpen();
 
         /** Returns whether a blocking call must end, because its thread is interrupted or the client is being closed. */
         boolean isCancelled();
@@ -116,7 +130,8 @@ final class Session implements ResponseAdapter.Listener
         {
             isInOrder = context.resendBufferLength > 0;
             isEarlyAckRequestPending = null != context.heldHandler;
-            wantedFeatures = context.isBatching ? Features.APPEND_BATCH : 0;
+            isBatching = context.isBatching;
+            wantedFeatures = isBatching ? Features.APPEND_BATCH : 0;
             final long correlationId = pendingResponse.beginRequest();
             openingNs = clock.nanoTime();
             openingId = trySend(() -> isRemote() ?
@@ -169,6 +184,16 @@ final class Session implements ResponseAdapter.Listener
             trySend(() -> requests.openMarket(correlationId, id, market.id(), market.incarnation(), market.name()));
     }
 
+    /** Records an append that was sent while the given number of others were in flight. */
+    void onAppended(final int inFlightCount)
+    {
+        if (!hasProbed && inFlightCount >= PIPELINED_IN_FLIGHT_MIN && ++pipelinedCount >= PIPELINED_APPENDS_MIN)
+        {
+            wantedFeatures = Features.APPEND_BATCH;
+            probeFeatures();
+        }
+    }
+
     /** Asks once for the node's features, if the client wants any. Returns false while the probe cannot be sent. */
     private boolean probeFeatures()
     {
@@ -198,7 +223,7 @@ final class Session implements ResponseAdapter.Listener
     {
         if (trySend(() -> requests.features(id, pendingFeatures)))
         {
-            if (Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
+            if (isBatching && Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
             {
                 requests.enableBatches(id);
             }
@@ -342,7 +367,7 @@ final class Session implements ResponseAdapter.Listener
         }
         while (POLL_LIMIT == received && remaining > 0 && !listener.isDeliverySuspended());
 
-        if (0 != pendingFeatures && isOpen())
+        if (0 != pendingFeatures && isOpen() && !listener.isClaimOpen())
         {
             announceFeatures();
         }

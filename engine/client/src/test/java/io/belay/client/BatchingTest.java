@@ -239,6 +239,36 @@ class BatchingTest
         assertEquals(4, rig.outcomes.stream().filter(Outcome::isDurable).count());
     }
 
+    @Test
+    void shouldAskForRangesUnderASustainedLoadButStillSendEachAppendImmediately()
+    {
+        rig.context.window(1024);
+        final Market market = rig.connect().market();
+        node.answersAtOnce = true;
+        int count = 0;
+        for (int pipelined = 0; pipelined < Session.PIPELINED_APPENDS_MIN; pipelined += 128)
+        {
+            rig.pollFor(count);
+            for (int i = 0; i < Session.PIPELINED_IN_FLIGHT_MIN + 128; i++, count++)
+            {
+                rig.append(market, 1);
+            }
+        }
+
+        market.claim(1);
+        rig.pollFor(count); // The node's features arrive while the request stream cannot take the response.
+        market.abort();
+        assertReceived(count);
+        assertEquals(List.of(), node.clientFeatures);
+
+        rig.client.poll();
+        rig.append(market, 1);
+        rig.append(market, 1);
+        assertReceived(count + 2);
+        assertEquals(List.of(Features.APPEND_BATCH), node.clientFeatures);
+        assertEquals(List.of(), node.batches);
+    }
+
     private Market burst(final int count)
     {
         rig.context.batchAppends(true).window(1024);
