@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.journal.cycle.CycleBytes;
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.StreamingBytes;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
@@ -218,7 +219,9 @@ public final class CycleCursor
 
         final boolean isBatch = null != batch && messageLength() >= Entry.HEADER_LENGTH &&
             FrameBatch.TEMPLATE_ID == Entry.templateId(buffer, messageOffset());
-        if (checkBytes && (checksBatchEnvelopes || !isBatch) && !Envelope.crcMatches(buffer, envelope, crc))
+        // The writer has just computed or verified the checksums of the records that the sealer receives through memory.
+        final boolean isVerified = bytes instanceof StreamingBytes streaming && streaming.isFromWriter(offset);
+        if (checkBytes && !isVerified && (checksBatchEnvelopes || !isBatch) && !Envelope.crcMatches(buffer, envelope, crc))
         {
             return stop(CycleDefect.CRC);
         }
@@ -230,7 +233,7 @@ public final class CycleCursor
 
         if (isBatch)
         {
-            return enterBatch(length);
+            return enterBatch(length, isVerified);
         }
 
         nextOffset = after(length);
@@ -239,10 +242,10 @@ public final class CycleCursor
         return Step.ENTRY;
     }
 
-    private Step enterBatch(final int length)
+    private Step enterBatch(final int length, final boolean isVerified)
     {
         // The checksum comes first because it loads the bytes into the cache faster than the walk over the frames.
-        if (messageLength() >= Entry.PREFIX_LENGTH && !crc.matches(buffer, messageOffset(), messageLength()))
+        if (!isVerified && messageLength() >= Entry.PREFIX_LENGTH && !crc.matches(buffer, messageOffset(), messageLength()))
         {
             return stop(CycleDefect.CRC);
         }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -139,6 +141,22 @@ class WriteOnceTest
             }
 
             assertSealed(journal);
+        }
+    }
+
+    @Test
+    void shouldVerifyWhatTheSealerReadsFromTheDevice() throws IOException
+    {
+        try (ChronicleJournal journal = open(WriteCache.CAPACITY_MAX + CYCLE_BYTES);
+            RandomAccessFile file = new RandomAccessFile(journal.cycles().get(0).path().toFile(), "rw"))
+        {
+            append(journal, 10, 1_000_000);
+            file.seek(500_000);
+            file.writeBytes("corrupt");
+            file.getFD().sync();
+            Journals.runHousekeeping(journal);
+
+            assertThrows(JournalException.class, () -> append(journal, 1, 100));
         }
     }
 

@@ -126,7 +126,14 @@ final class SealingWalk implements AutoCloseable
         if (cursor.offset() - yieldedOffset >= BYTES_PER_YIELD)
         {
             yieldedOffset = cursor.offset();
-            BackgroundThread.yieldCpu();
+            if (file.bytes() instanceof StreamingBytes streaming)
+            {
+                streaming.yieldCpu();
+            }
+            else
+            {
+                BackgroundThread.yieldCpu();
+            }
         }
 
         final FrameBatch batch = cursor.takeBatch();

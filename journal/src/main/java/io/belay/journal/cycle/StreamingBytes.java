@@ -49,6 +49,8 @@ public final class StreamingBytes implements CycleBytes
     private int pieceBytes = HousekeepingThrottle.SMALL_BYTES;
     private int base;
     private int filledEnd;
+    /** The end of the last read from the device. */
+    private long deviceEnd;
 
     private StreamingBytes(final Path path, final FileChannel channel, final int block, final boolean isDigested)
         throws IOException
@@ -167,7 +169,7 @@ public final class StreamingBytes implements CycleBytes
             {
                 while (filledEnd < wantedEnd && read() > 0)
                 {
-                    BackgroundThread.yieldCpu();
+                    yieldCpu();
                 }
             }
             catch (final IOException ex)
@@ -179,19 +181,32 @@ public final class StreamingBytes implements CycleBytes
         return filledEnd;
     }
 
+    /** Yields the CPU, unless the writer is far ahead: on a busy machine, each yield can cost a time slice. */
+    public void yieldCpu()
+    {
+        if (null == cached || !cached.isFarBehind(filledEnd))
+        {
+            BackgroundThread.yieldCpu();
+        }
+    }
+
+    /** Returns whether the bytes from an offset on were copied from this process's writer, and not read from the device. */
+    public boolean isFromWriter(final int offset)
+    {
+        return offset >= deviceEnd;
+    }
+
     /** Digests and discards the bytes before {@code newBase}, and moves the rest to the start of the window. */
     private void slide(final int newBase)
     {
         final int discarded = newBase - base;
         if (discarded > 0)
         {
-            // On a busy machine each yield can cost a time slice, so a walk that lags yields less often.
-            final boolean isCurrent = null != cached && cached.length() - filledEnd < WriteCache.CAPACITY_MAX / 2;
-            final int step = isCurrent ? DIGEST_BYTES_PER_YIELD : discarded;
+            final int step = null != cached ? DIGEST_BYTES_PER_YIELD : discarded;
             for (int at = 0; null != digest && at < discarded; at += step)
             {
                 digest.update(window.clear().position(at).limit(Math.min(discarded, at + step)));
-                BackgroundThread.yieldCpu();
+                yieldCpu();
             }
 
             buffer.putBytes(0, buffer, discarded, filledEnd - newBase);
@@ -224,6 +239,7 @@ public final class StreamingBytes implements CycleBytes
 
     private int readFile(final int at, final int count) throws IOException
     {
+        deviceEnd = (long)filledEnd + count;
         try
         {
             return channel.read(window.clear().position(at).limit(at + count), filledEnd);
