@@ -68,7 +68,9 @@ public final class FanoutCommand extends GoalBenchmark
             comparison.run(others.subList(1, 2), round, round);
         }
 
-        comparison.attempt(1, () -> new CatchUpRounds(found, comparison, system.settings("wait", 1), !isUnbatched).run(rounds));
+        final List<String> lines = isUnbatched ? List.of("belay.journal.batches=NEVER") : List.of();
+        comparison.attempt(1,
+            () -> new CatchUpRounds(found, comparison, system.settings("wait", 1).with(lines), !isUnbatched).run(rounds));
         found.revise(FloorSum::added);
         final Results results = found.results();
 

@@ -174,7 +174,8 @@ public final class Market
      *     {@linkplain RefusalCode reason is transient}, keep retrying, a few milliseconds apart, until the outcome is DURABLE. Do
      *     not fall back to {@link #append}, which could store the frame twice.</li>
      * <li><b>Retry before appending anything new.</b> A market's deduplication table covers only the last 2,048 appends of a
-     *     client, and at most 1,024 clients and 65,536 appends in total. Older retries are refused with
+     *     client, or its window if that is larger, and at most 1,024 clients and, by default, 65,536 appends in total.
+     *     Older retries are refused with
      *     {@link RefusalCode#TOO_OLD} or {@link RefusalCode#CLIENT_FORGOTTEN}. After a restart, a new append could also be
      *     assigned a sequence that the earlier process used for an append that never reached the node.</li>
      * <li>To preserve the order of several appends, retry them in ascending sequence and wait for each outcome.</li>

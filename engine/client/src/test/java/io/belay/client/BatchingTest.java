@@ -248,7 +248,7 @@ class BatchingTest
         int count = 0;
         for (int pipelined = 0; pipelined < Session.PIPELINED_APPENDS_MIN; pipelined += 128)
         {
-            rig.pollFor(count);
+            rig.pollFor(1);
             for (int i = 0; i < Session.PIPELINED_IN_FLIGHT_MIN + 128; i++, count++)
             {
                 rig.append(market, 1);
@@ -256,7 +256,7 @@ class BatchingTest
         }
 
         market.claim(1);
-        rig.pollFor(count); // The node's features arrive while the request stream cannot take the response.
+        rig.pollFor(1); // The node's features arrive while the request stream cannot take the response.
         market.abort();
         assertReceived(count);
         assertEquals(List.of(), node.clientFeatures);

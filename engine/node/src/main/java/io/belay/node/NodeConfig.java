@@ -79,7 +79,7 @@ import java.util.stream.Collectors;
  * @param frameLengthMax      the maximum payload of a frame in bytes ({@code belay.frame.length.max}; default 1 MiB).
  * @param clientWindow        the maximum number of one client's appends that await their outcome ({@code belay.client.window};
  *                            default 1024).
- * @param marketWindow        the maximum number of uncommitted entries in one market ({@code belay.market.window}; default 8192).
+ * @param marketWindow        the maximum number of uncommitted frames in one market ({@code belay.market.window}; default 8192).
  * @param heartbeatIntervalNs the interval between heartbeats ({@code belay.heartbeat.interval}; default 100 ms).
  * @param replicaTimeoutNs    the time after which an unresponsive standby is considered lost ({@code belay.replica.timeout};
  *                            default 1 s).
