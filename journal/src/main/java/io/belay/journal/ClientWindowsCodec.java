@@ -21,8 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * deterministic, and a frame whose sequence and txid follow those of the previous frame takes 6 bytes. Not thread-safe.
  * <p>
  * Releases up to 0.3.0 reject a table that exceeds the default limits, and any additional field. An enlarged table is therefore
- * stored within those limits, and what remains goes into an <i>extension</i>: leading epochs with the first txid 0, which cover no
- * frame, and which those releases ignore.
+ * stored within those limits, and what remains goes into an <i>extension</i>: leading epochs with the first txid 0, which cover
+ * no frame, and which those releases ignore.
  */
 @Internal
 public final class ClientWindowsCodec
@@ -191,7 +191,8 @@ public final class ClientWindowsCodec
     }
 
     /** Packs a table with its extension, from which the oldest frames are left out if the result would be too long. */
-    private int encodeEnlarged(final ClientWindows windows, final MutableDirectBuffer buffer, final int offset, final int lengthMax)
+    private int encodeEnlarged(
+        final ClientWindows windows, final MutableDirectBuffer buffer, final int offset, final int lengthMax)
     {
         if (windows.fitsDefaultLimits())
         {

@@ -246,10 +246,10 @@ class BatchingTest
         final Market market = rig.connect().market();
         node.answersAtOnce = true;
         int count = 0;
-        for (int pipelined = 0; pipelined < Session.PIPELINED_APPENDS_MIN; pipelined += 128)
+        for (int pipelined = 0; pipelined < Session.PIPELINED_APPENDS_MIN; pipelined += 64)
         {
             rig.pollFor(1);
-            for (int i = 0; i < Session.PIPELINED_IN_FLIGHT_MIN + 128; i++, count++)
+            for (int i = 0; i < Session.PIPELINED_IN_FLIGHT_MIN + 64; i++, count++)
             {
                 rig.append(market, 1);
             }
