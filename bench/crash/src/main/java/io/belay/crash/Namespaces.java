@@ -61,7 +61,7 @@ final class Namespaces implements AutoCloseable
         for (int i = 0; i < names.length; i++)
         {
             ip("-n", names[i], "addr", "add", address(i) + "/24", "dev", links[i]);
-            ip("-n", names[i], "link", "set", links[i], "up");
+            ip("-n", names[i], "link", "set", links[i], "gso_max_segs", "1", "up"); // Faults must hit single packets.
             ip("-n", names[i], "link", "set", "lo", "up");
             connect(i);
         }

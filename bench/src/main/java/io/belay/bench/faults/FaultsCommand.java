@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     name = "faults",
     description = {
         "Measures appends during network and disk faults. Each node and its media driver run in a network namespace with an " +
-            "MTU of 1500. Needs root, iproute2 and nftables. Any failed append fails the run.",
+            "MTU of 1500. Needs root, iproute2, ethtool and nftables. Any failed append fails the run.",
         "loss: the longest pause at 20,000 appends per second, and the latency of single appends, without loss and with 1 %% " +
             "of the packets lost in each direction.",
         "heavy-loss: 5 %% loss for the time of --endurance, with a failover timeout of 500 ms. The epoch must not change.",

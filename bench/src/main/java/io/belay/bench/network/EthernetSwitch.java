@@ -28,14 +28,15 @@ public final class EthernetSwitch implements AutoCloseable
                 ip link add switch type bridge
                 ip link add port type veth peer name eth0
                 ip address add "$1" dev eth0
-                nft 'table netdev probe { chain in { type filter hook ingress device eth0 priority 0; }; }'
+                ethtool -K eth0 tx-udp-segmentation off gro on rx-udp-gro-forwarding on
+                nft 'table netdev probe { chain out { type filter hook egress device eth0 priority 0; }; }'
                 """, address);
 
             return null;
         }
         catch (final UncheckedIOException ex)
         {
-            return "network namespaces need Linux, root, util-linux, iproute2 and nftables: " +
+            return "network namespaces need Linux 5.16, root, util-linux, iproute2, ethtool and nftables: " +
                 ex.getCause().getMessage().lines().findFirst().orElse("");
         }
     }

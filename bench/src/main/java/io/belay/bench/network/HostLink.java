@@ -5,6 +5,9 @@ import java.util.Locale;
 /**
  * The link between a host and an {@link EthernetSwitch}. Its faults add up, and last until {@link #heal}. As on a real network,
  * the sender of a dropped packet gets no error.
+ * <p>
+ * A veth pair would pass a batch of UDP datagrams through as one packet. Here the sender splits it, so that faults hit single
+ * packets, and the receiver may coalesce what is left, as a real interface does.
  */
 public final class HostLink
 {
@@ -38,13 +41,14 @@ public final class HostLink
         bridge.run("""
             ip link add "$1" mtu "$2" type veth peer name eth0 mtu "$3" address "$4" netns "$5"
             ip link set "$1" master switch up
+            nft "table netdev $1 { counter dropped { }; chain out { type filter hook egress device $1 priority 0; }; }"
             """, port, SWITCH_MTU, DEFAULT_MTU, macAddress, host.pid());
         // Without duplicate address detection, an IPv6 address is usable at once.
         host.run("""
             ip address add $1 dev eth0
             ip link set lo up
             ip link set eth0 up
-            nft 'table netdev faults { counter dropped { }; chain in { type filter hook ingress device eth0 priority 0; }; }'
+            ethtool -K eth0 tx-udp-segmentation off gro on rx-udp-gro-forwarding on
             """, address + (address.contains(":") ? "/64 nodad" : "/24"));
     }
 
@@ -60,12 +64,12 @@ public final class HostLink
     }
 
     /**
-     * Drops the packets that match an nftables expression as they arrive at the host, before fragments are reassembled. Only
+     * Drops the packets that match an nftables expression as they leave the switch for the host, as Ethernet frames. Only
      * unicast packets match, which keeps the kernel's own multicast out of the counter.
      */
     public void drop(final String match)
     {
-        host.run("nft \"add rule netdev faults in ether daddr $1 $2 counter name dropped drop\"", macAddress, match);
+        bridge.run("nft \"add rule netdev $1 out ether daddr $2 $3 counter name dropped drop\"", port, macAddress, match);
         isDropping = true;
     }
 
@@ -75,10 +79,13 @@ public final class HostLink
         drop("numgen random mod " + PARTS_PER_MILLION + " <= " + (Math.round(percent / 100 * PARTS_PER_MILLION) - 1));
     }
 
-    /** Returns the number of packets that the host's nftables rules have dropped. */
+    /** Returns the number of packets that the nftables rules of the link and of the host have dropped. */
     public long droppedPackets()
     {
-        return Long.parseLong(host.run("nft list counters | awk '$1 == \"packets\" { sum += $2 } END { print sum }'"));
+        final String sum = " | awk '$1 == \"packets\" { sum += $2 } END { print sum + 0 }'";
+
+        return Long.parseLong(host.run("nft list counters" + sum)) +
+            Long.parseLong(bridge.run("nft list counter netdev $1 dropped" + sum, port));
     }
 
     /** Limits the rate at which the switch sends to the host. The switch drops what does not fit into its queue. */
@@ -124,7 +131,7 @@ public final class HostLink
     {
         if (isDropping)
         {
-            host.run("nft flush chain netdev faults in");
+            bridge.run("nft flush chain netdev $1 out", port);
             isDropping = false;
         }
 

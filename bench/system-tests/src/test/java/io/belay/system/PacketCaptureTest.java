@@ -40,8 +40,7 @@ class PacketCaptureTest
     /** Java has no packet sockets. Runs a command, and writes each UDP payload with its length into a file. */
     private static final String TAP = """
         use POSIX ':sys_wait_h';
-        socket(my $any, 2, 2, 0) or die $!;
-        ioctl($any, 0x8914, my $loopbackUp = pack('Z16 s x22', 'lo', 0x49)) or die $!;
+        system('ip link set lo gso_max_segs 1 up') == 0 or die 'cannot make loopback split batches of datagrams';
         socket(my $tap, 17, 2, unpack('S', pack('n', 0x800))) or die $!;
         setsockopt($tap, 1, 8, 1 << 24);
         open(my $out, '>:raw', shift) or die $!;
