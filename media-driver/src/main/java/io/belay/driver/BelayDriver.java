@@ -334,7 +334,9 @@ public final class BelayDriver implements AutoCloseable
             final LentDriver lent = isPrivate ||
                 (usesBlockingIdleStrategy && Use.INVOKER == use) ? new LentDriver(context, isPrivate) : null;
             final WokenThread wokenThread = usesBlockingIdleStrategy && null == lent ? WokenThread.of(context) : null;
-            final MediaDriver mediaDriver = DriverLaunch.of(context, link, null == lent ? wokenThread : lent, (counters) ->
+            final DriverSocketListener listener = null == lent ? wokenThread : lent;
+            final UdpOffload offload = new UdpOffload(UdpOffload.isWanted(preflight.adjustedConfig()));
+            final MediaDriver mediaDriver = DriverLaunch.of(context, link, listener, offload, (counters) ->
             {
                 PublishedConfig.write(directory.path(), preflight.adjustedConfig());
                 if (null != link)
@@ -351,7 +353,7 @@ public final class BelayDriver implements AutoCloseable
 
             if (null != lent)
             {
-                lent.start(mediaDriver, threads);
+                lent.start(mediaDriver, offload, threads);
             }
 
             final List<Finding> warnings = new ArrayList<>(preflight.findings());

@@ -24,11 +24,19 @@ final class BytesInFlight
     private static final long BURST_NS = 2_000_000;
     /** Without replies, one window is sent per timeout, until Aeron's flow control stops the stream. */
     private static final long TIMEOUT_NS_MIN = 200_000_000;
+    /** A link is fast once it has delivered a burst of this length at 250 Mbit/s, and until a loss or a longer round trip. */
+    private static final long FAST_BURST_BYTES = 32 << 10;
+    private static final long FAST_NS_PER_BYTE = 32;
+    private static final long FAST_RTT_NS_MAX = 4_000_000;
+    /** A reply also comes early if the data before it was dropped, so this much must have been sent since the last loss. */
+    private static final long FAST_BYTES_AFTER_LOSS = 1 << 20;
 
     private final CongestionWindow window;
     private final BaseRtt baseRtt;
     private final long[] requestTimesNs = new long[REQUESTS_MAX];
     private final long[] requestSentBytes = new long[REQUESTS_MAX];
+    /** For each request, the round-trip time below which its reply shows that the link is fast. */
+    private final long[] requestFastRttsNs = new long[REQUESTS_MAX];
     private long sentBytes;
     private long deliveredBytes;
     private long lastRequest;
@@ -42,6 +50,9 @@ final class BytesInFlight
     private long roundEndRequest;
     private long roundStartBytes;
     private long burstStartBytes;
+    private long burstStartNs;
+    private boolean isLinkFast;
+    private long sentBytesAtLoss = -FAST_BYTES_AFTER_LOSS;
     private int congestedRoundsLeft = CONGESTED_ROUNDS;
 
     BytesInFlight(final BaseRtt baseRtt)
@@ -56,6 +67,12 @@ final class BytesInFlight
         return rttNs;
     }
 
+    /** Returns whether a whole {@link DatagramBatch} causes no queue worth measuring, so that requests need not interrupt it. */
+    boolean isLinkFast()
+    {
+        return isLinkFast;
+    }
+
     /** Returns whether a datagram may be sent. Retransmissions may exceed the window, so that they precede new data. */
     boolean admits(final boolean isRetransmission, final long nowNs)
     {
@@ -68,6 +85,8 @@ final class BytesInFlight
         if (isRetransmission)
         {
             congestedRoundsLeft = CONGESTED_ROUNDS;
+            isLinkFast = false;
+            sentBytesAtLoss = sentBytes;
 
             return freeBytes + window.bytes() / 2 > 0 && pacingLeadNs(nowNs) <= 2 * BURST_NS + rttNs / 8;
         }
@@ -93,14 +112,20 @@ final class BytesInFlight
     {
         final int length = Math.min(datagramLength, DATAGRAM_BYTES_MAX);
         pacedUntilNs = nowNs + pacingLeadNs(nowNs) + window.pacingNs(length);
+        burstStartNs = sentBytes == burstStartBytes ? nowNs : burstStartNs;
         sentBytes += length;
         activityNs = nowNs;
         window.onSent(position, length, isRetransmission);
+        final long unrequestedBytes = sentBytes - requestSentBytes[index(lastRequest)];
+        if (isLinkFast)
+        {
+            return unrequestedBytes >= window.bytes() / 2;
+        }
+
         final boolean mayQueue = congestedRoundsLeft > 0 || sentBytes - burstStartBytes >= CongestionWindow.BYTES_MIN;
         final long spacingBytesMax = Math.max(SPACING_BYTES_MAX, 4 * window.bytes() / REQUESTS_MAX);
 
-        return sentBytes - requestSentBytes[index(lastRequest)] >=
-            Math.max(SPACING_BYTES_MIN, Math.min(window.bytes() / (mayQueue ? 8 : 2), spacingBytesMax));
+        return unrequestedBytes >= Math.max(SPACING_BYTES_MIN, Math.min(window.bytes() / (mayQueue ? 8 : 2), spacingBytesMax));
     }
 
     /** Ends a burst. A long burst needs an early request, or its own queue would be taken for the length of the route. */
@@ -126,10 +151,14 @@ final class BytesInFlight
             baseRtt.onBusy(nowNs);
         }
 
-        firstRequestOfFlight = lastReply == lastRequest && baseRtt.mayRise(nowNs) ? lastRequest + 1 : firstRequestOfFlight;
+        firstRequestOfFlight =
+            !isLinkFast && lastReply == lastRequest && baseRtt.mayRise(nowNs) ? lastRequest + 1 : firstRequestOfFlight;
         lastRequest++;
         requestTimesNs[index(lastRequest)] = nowNs;
         requestSentBytes[index(lastRequest)] = sentBytes;
+        final long burstBytes = sentBytes - burstStartBytes;
+        requestFastRttsNs[index(lastRequest)] =
+            burstBytes < FAST_BURST_BYTES ? 0 : burstBytes * FAST_NS_PER_BYTE - (nowNs - burstStartNs);
 
         return lastRequest;
     }
@@ -150,6 +179,8 @@ final class BytesInFlight
 
         final long sampleNs = nowNs - requestTimesNs[index(request)];
         rttNs = Math.min(sampleNs, RTT_NS_MAX);
+        isLinkFast = sampleNs <= FAST_RTT_NS_MAX && sentBytes - sentBytesAtLoss >= FAST_BYTES_AFTER_LOSS &&
+            (isLinkFast || sampleNs < requestFastRttsNs[index(request)]);
         window.onRtt(sampleNs, nowNs);
         if (request == firstRequestOfFlight)
         {

@@ -70,7 +70,7 @@ public final class DriverConfig
     /**
      * Sets one key.
      *
-     * @param key    an {@code aeron.*} key, or one of Belay's keys for encryption or scheduling.
+     * @param key    an {@code aeron.*} key, or one of Belay's keys for encryption, offload or scheduling.
      * @param value  the value; an empty string restores Aeron's default.
      * @param origin where the value came from, as shown in messages and listings.
      * @return a copy with the setting.
@@ -92,8 +92,8 @@ public final class DriverConfig
     }
 
     /**
-     * Applies a properties file. The file may be shared with a node: of the {@code belay.*} keys, only those for encryption and
-     * scheduling are used.
+     * Applies a properties file. The file may be shared with a node: of the {@code belay.*} keys, only those for encryption,
+     * offload and scheduling are used.
      *
      * @param name a path, or the name of a bundled file, such as {@code low-latency.properties} or one of Aeron's own.
      * @return a copy with the file's settings.
@@ -108,7 +108,7 @@ public final class DriverConfig
     }
 
     /**
-     * Applies the {@code aeron.*} keys, and Belay's keys for encryption and scheduling, from a set of system properties.
+     * Applies the {@code aeron.*} keys, and Belay's keys for encryption, offload and scheduling, from system properties.
      *
      * @param system usually {@link System#getProperties()}; other keys in it are ignored.
      * @return a copy with those settings.
@@ -269,7 +269,7 @@ public final class DriverConfig
 
     private static boolean isBelayKey(final String key)
     {
-        return LinkConfig.isLinkKey(key) || DriverScheduling.isSchedulingKey(key);
+        return LinkConfig.isLinkKey(key) || DriverScheduling.isSchedulingKey(key) || UdpOffload.KEY.equals(key);
     }
 
     DriverConfig withAll(final Properties properties, final String origin)

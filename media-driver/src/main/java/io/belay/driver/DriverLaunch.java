@@ -18,12 +18,21 @@ import org.agrona.concurrent.status.CountersReader;
 @Internal
 public final class DriverLaunch
 {
+    /** The setting that switches UDP offload on or off. */
+    public static final String OFFLOAD_KEY = UdpOffload.KEY;
+
     private DriverLaunch()
     {
     }
 
+    /** Checks whether a driver in this JVM could use UDP offload. */
+    public static Check checkOffload(final DriverConfig config)
+    {
+        return UdpOffload.check(config);
+    }
+
     /**
-     * Starts the driver of a coordinator, which does not accept client secrets.
+     * Starts the driver of a coordinator, which does not accept client secrets, and sends too little to need offload.
      *
      * @param context the driver's remaining configuration.
      * @param link    the secrets that encrypt its datagrams, or null for plaintext.
@@ -32,7 +41,7 @@ public final class DriverLaunch
      */
     public static MediaDriver of(final MediaDriver.Context context, final Link link)
     {
-        return launch(context, link, null, false, (counters) -> {});
+        return launch(context, link, null, false, new UdpOffload(false), (counters) -> {});
     }
 
     /**
@@ -45,9 +54,10 @@ public final class DriverLaunch
         final MediaDriver.Context context,
         final Link link,
         final DriverSocketListener socketListener,
+        final UdpOffload offload,
         final Consumer<CounterProvider> onCounters)
     {
-        return launch(context, link, socketListener, true, onCounters);
+        return launch(context, link, socketListener, true, offload, onCounters);
     }
 
     private static MediaDriver launch(
@@ -55,6 +65,7 @@ public final class DriverLaunch
         final Link link,
         final DriverSocketListener socketListener,
         final boolean servesClients,
+        final UdpOffload offload,
         final Consumer<CounterProvider> onCounters)
     {
         if (null != link)
@@ -62,7 +73,7 @@ public final class DriverLaunch
             requireEncryptionSupported(context);
         }
 
-        Endpoints.install(context, socketListener, link, servesClients);
+        Endpoints.install(context, socketListener, link, servesClients, offload);
 
         return MediaDriver.launch(context.nameResolver(new ResolverWithCounterHook((counters) ->
         {
@@ -71,6 +82,7 @@ public final class DriverLaunch
                 link.publishIn(context.aeronDirectory().toPath());
             }
 
+            offload.registerCounters(counters);
             onCounters.accept(counters);
         })));
     }

@@ -8,11 +8,13 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.exceptions.InvalidChannelException;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.AeronException;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.belay.driver.seal.Datagram;
@@ -32,11 +34,12 @@ import org.agrona.concurrent.status.AtomicCounter;
  */
 final class Endpoints
 {
-    private static final int SKIPPED_MAX = 63;
-
     private final DriverSocketListener socketListener;
     private final Link link;
     private final LossRecovery recovery;
+    private final UdpOffload offload;
+    private final DatagramReader reader = new DatagramReader();
+    private final ByteBuffer encryptedBatch;
     private final RoleGate gate;
     private final DatagramEncryptor senderEncryptor;
     private final DatagramDecryptor senderDecryptor;
@@ -47,10 +50,13 @@ final class Endpoints
         final MediaDriver.Context context,
         final DriverSocketListener socketListener,
         final Link link,
-        final RequestSessions sessions)
+        final RequestSessions sessions,
+        final UdpOffload offload)
     {
         this.socketListener = null == socketListener ? DriverSocketListener.NONE : socketListener;
         this.link = link;
+        this.offload = offload;
+        encryptedBatch = null == link || !offload.isEnabled() ? null : ByteBuffer.allocateDirect(Datagram.LENGTH_MAX);
         recovery = new LossRecovery(context, this.socketListener);
         gate = null == link ? null : new RoleGate(link::keyring, sessions, link::onForbidden);
         senderEncryptor = null == link ? null : link.newEncryptor();
@@ -69,14 +75,15 @@ final class Endpoints
      */
     static void install(
         final MediaDriver.Context context, final DriverSocketListener socketListener, final Link link,
-        final boolean servesClients)
+        final boolean servesClients, final UdpOffload offload)
     {
         final boolean hasOwnSupplier = null != System.getProperty(Configuration.SEND_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME) ||
             null != System.getProperty(Configuration.RECEIVE_CHANNEL_ENDPOINT_SUPPLIER_PROP_NAME);
         if (null != socketListener || null != link || !hasOwnSupplier)
         {
             final Endpoints endpoints = new Endpoints(context, socketListener, link,
-                servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null);
+                servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null,
+                offload);
             context.sendChannelEndpointSupplier(endpoints::newSendEndpoint)
                 .receiveChannelEndpointSupplier(endpoints::newReceiveEndpoint);
         }
@@ -115,7 +122,7 @@ final class Endpoints
 
         SendEndpoint(final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
         {
-            super(recovery, channel, status, context);
+            super(recovery, offload, channel, status, context);
         }
 
         @Override
@@ -158,6 +165,35 @@ final class Endpoints
             final int datagramLength = datagram.remaining();
 
             return datagramLength == (null == address ? super.transmit(datagram) : super.send(datagram, address)) ? length : 0;
+        }
+
+        @Override
+        ByteBuffer encode(final ByteBuffer datagrams, final int segmentLength)
+        {
+            if (null == link)
+            {
+                return datagrams;
+            }
+
+            final int start = datagrams.position();
+            final int end = datagrams.limit();
+            int overhead = 0;
+            encryptedBatch.clear();
+            for (int offset = start; offset < end; offset += segmentLength)
+            {
+                final int length = Math.min(segmentLength, end - offset);
+                final ByteBuffer datagram =
+                    publications.encrypt(datagrams.limit(offset + length).position(offset), senderEncryptor);
+                if (null == datagram || (offset > start && datagram.remaining() != length + overhead))
+                {
+                    return null; // The secret was revoked, or encryption has just been switched on or off.
+                }
+
+                overhead = datagram.remaining() - length;
+                encryptedBatch.put(datagram);
+            }
+
+            return encryptedBatch.flip();
         }
 
         private void reportMtu()
@@ -212,13 +248,15 @@ final class Endpoints
     }
 
     /** Receives data, setup and heartbeat frames. Sends status messages and NAKs. */
-    private final class ReceiveEndpoint extends LossRecovery.ReceivingSocket
+    private final class ReceiveEndpoint extends LossRecovery.ReceivingSocket implements DatagramReader.Socket
     {
         private final DatagramDecryptor.Socket socket = null == link ? null : receiverDecryptor.newSocket();
         /** The plaintext length of the current frame. Aeron's poller keeps passing the length of the encrypted datagram. */
         private int frameLength;
-        private final UnsafeBuffer received = new UnsafeBuffer(0, 0);
-        private boolean isDecrypted;
+        private final boolean sharesThreadWithSender;
+        private boolean isCoalescing;
+        private boolean isDispatched;
+        private int skippedPolls;
 
         ReceiveEndpoint(
             final UdpChannel channel,
@@ -227,6 +265,8 @@ final class Endpoints
             final MediaDriver.Context context)
         {
             super(recovery, channel, dispatcher, status, context);
+            sharesThreadWithSender =
+                ThreadingMode.SHARED == context.threadingMode() || ThreadingMode.SHARED_NETWORK == context.threadingMode();
         }
 
         @Override
@@ -234,30 +274,46 @@ final class Endpoints
         {
             super.openDatagramChannel(statusIndicator);
             socketListener.onOpened(receiveDatagramChannel());
+            isCoalescing = offload.isEnabled() && !isMulticast() && !udpChannel.isChannelReceiveTimestampEnabled() &&
+                UdpOptions.trySet(receiveDatagramChannel(), UdpOptions.UDP_GRO, 1);
         }
 
-        /**
-         * Skips datagrams that fail authentication, so that each costs one system call rather than a duty cycle of the driver.
-         */
+        /** Dispatches the datagrams itself, and leaves only their total length in the buffer, for Aeron's work count. */
         @Override
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
-            InetSocketAddress source = super.receive(buffer);
-            for (int skipped = 0; null != link && null != source; skipped++)
+            // Collecting a batch takes a duty cycle per datagram, each of which would otherwise cost a system call here.
+            if (sharesThreadWithSender && offload.isCollecting() && ++skippedPolls < DatagramBatch.COUNT_MAX)
             {
-                received.wrap(buffer);
-                frameLength = decrypt(received, buffer.position(), source);
-                if (DatagramDecryptor.REFUSED != frameLength || SKIPPED_MAX == skipped)
-                {
-                    isDecrypted = true;
-                    break;
-                }
-
-                socketListener.onRefused();
-                source = super.receive(buffer);
+                return null;
             }
 
-            return source;
+            skippedPolls = 0;
+            final int length = reader.poll(this);
+            buffer.clear().position(Math.min(length, buffer.capacity()));
+            if (length > buffer.capacity())
+            {
+                context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED).getAndAddRelease(length - buffer.capacity());
+            }
+
+            isDispatched = length > 0;
+
+            return isDispatched ? reader.source() : null;
+        }
+
+        @Override
+        public InetSocketAddress read(final ByteBuffer buffer)
+        {
+            return super.receive(buffer);
+        }
+
+        /** Aeron ignores a datagram whose first frame it already has, so frames that may be duplicates are passed one by one. */
+        @Override
+        public int firstLength(final DataHeaderFlyweight first, final int length)
+        {
+            final boolean isRefused = null != link && !link.keyring().takesPlain() && !Datagram.isEncrypted(first, length);
+
+            return isCoalescing && !isRefused ? CoalescedDatagrams.firstLength(first, length, isNew(first)) : length;
         }
 
         private int decrypt(final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
@@ -274,12 +330,16 @@ final class Endpoints
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
-            if (!isDecrypted)
-            {
-                frameLength = null == link ? length : decrypt(buffer, length, null);
-            }
+            final boolean isValid = !isDispatched && admits(buffer, length, null);
+            isDispatched = false;
 
-            isDecrypted = false;
+            return isValid;
+        }
+
+        @Override
+        public boolean admits(final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
+        {
+            frameLength = null == link ? length : decrypt(buffer, length, source);
             final boolean isValid = DatagramDecryptor.REFUSED != frameLength && super.isValidFrame(buffer, frameLength);
             if (!isValid)
             {

@@ -116,9 +116,21 @@ final class ImageControl implements CongestionControl, NakScheduler.Feedback
         if (0 == (termOffset | length) % FRAME_ALIGNMENT && termOffset >= 0 && termOffset <= source.termLength() - length &&
             from + dataLength <= statusPosition + source.termLength() / 2)
         {
+            final long highestPosition = naks.highestPosition();
             naks.onReceived(from, Math.min(termEndOf(from), from + dataLength + paddingLength(datagram, length)), nowNs);
+            // A NAK must precede the reply to an RTT request in the same duty cycle, which lets the sender grow its window.
+            if (from > highestPosition)
+            {
+                naks.poll(nowNs);
+            }
+
             quietSinceNs = 0 == dataLength ? quietSinceNs : nowNs;
         }
+    }
+
+    boolean isNew(final DataHeaderFlyweight header)
+    {
+        return positionOf(header.termId(), header.termOffset()) >= naks.highestPosition();
     }
 
     /** Returns the length of the padding that follows a datagram. Of a padding frame, only the header is sent. */

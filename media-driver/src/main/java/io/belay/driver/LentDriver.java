@@ -51,8 +51,10 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
 {
     /** Longer than an idle borrower sleeps. The fallback thread takes over after one to two times this interval. */
     static final long ABSENCE_NS = 25_000_000;
-    /** Limits the duty cycles per call. Each one transfers a few datagrams per stream. */
+    /** Limits the duty cycles per call. Those that collect one batch of datagrams count as one. */
     private static final int ROUNDS_MAX = 64;
+    /** Limits the work count per call, most of which is bytes. */
+    private static final int WORK_MAX = 2 << 20;
     /** After this many rejected datagrams, the borrower returns to its own work. */
     private static final int REFUSED_MAX = 256;
     /** How long to wait for another datagram after a full one. Without the wait, a batch would be fsynced in several parts. */
@@ -68,11 +70,12 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
     private final AtomicLong borrowerRunCount = new AtomicLong();
     private AgentInvoker driver;
     private DriverAgents agents;
+    private IntSupplier sender;
     private IntSupplier allAgents;
     private Thread fallback;
     private Sleeper fallbackSleeper;
     private Sleeper borrower;
-    private int fullLength;
+    private int mtuLength;
     private int refusedCount;
     private boolean hasReceived;
     private boolean isDatagramDue;
@@ -92,18 +95,31 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
         context.threadingMode(ThreadingMode.INVOKER);
     }
 
-    void start(final MediaDriver launched, final ThreadFactory threads)
+    void start(final MediaDriver launched, final UdpOffload offload, final ThreadFactory threads)
     {
         PolledSockets.install(launched.context());
         driver = launched.sharedAgentInvoker();
         agents = DriverAgents.of(launched);
+        sender = () -> sendBatch(offload);
         // The conductor runs first, because it schedules NAKs for the receiver to send but does not count that as work.
-        allAgents = () -> agents.conductor().getAsInt() + agents.sender().getAsInt() + agents.receiver().getAsInt();
+        allAgents = () -> agents.conductor().getAsInt() + sender.getAsInt() + agents.receiver().getAsInt();
 
         fallbackSleeper = Sleeper.ofAgent(wakeDirectory);
         fallback = threads.newThread(this::fallback);
         fallback.setName("belay-driver-stand-in");
         fallback.start();
+    }
+
+    /** Aeron's sender offers only one datagram per publication in a duty cycle. */
+    private int sendBatch(final UdpOffload offload)
+    {
+        int work = agents.sender().getAsInt();
+        for (int i = 1; i < DatagramBatch.COUNT_MAX && offload.isCollecting(); i++)
+        {
+            work += agents.sender().getAsInt();
+        }
+
+        return work;
     }
 
     private void fallback()
@@ -158,7 +174,7 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
         try
         {
             borrower = sleeper;
-            fullLength = mtuBytes - mtuBytes / 8;
+            mtuLength = Math.max(1, mtuBytes);
             if (!isPrivate)
             {
                 sleeper.movesNetwork();
@@ -193,7 +209,7 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
     /** Like {@link #run()}, but runs only the sender. */
     public boolean send()
     {
-        return repeat(agents.sender());
+        return repeat(sender);
     }
 
     private boolean repeat(final IntSupplier agent)
@@ -204,13 +220,19 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
             borrowerRunCount.lazySet(borrowerRunCount.getPlain() + 1);
             hasReceived = false;
             refusedCount = 0;
-            int rounds = 0;
-            while (!isClosed && rounds < ROUNDS_MAX && refusedCount < REFUSED_MAX && (agent.getAsInt() > 0 || awaitDatagram()))
+            int totalWork = 0;
+            for (int rounds = 0; rounds < ROUNDS_MAX && totalWork < WORK_MAX && refusedCount < REFUSED_MAX; rounds++)
             {
-                rounds++;
+                final int work = isClosed ? 0 : agent.getAsInt();
+                if (isClosed || (0 == work && !awaitDatagram()))
+                {
+                    return hasReceived;
+                }
+
+                totalWork += work;
             }
 
-            return hasReceived || ROUNDS_MAX == rounds || refusedCount >= REFUSED_MAX;
+            return true;
         }
         finally
         {
@@ -303,7 +325,7 @@ public final class LentDriver extends DriverSocketListener implements AutoClosea
         {
             receivedByBorrower.onReceived(borrower, sessionId, streamId);
             hasReceived = true;
-            isDatagramDue = length > fullLength;
+            isDatagramDue = (length - 1) % mtuLength >= mtuLength - mtuLength / 8; // The last of several, if they were joined.
         }
         else
         {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -324,7 +325,7 @@ public final class Link implements AutoCloseable
     /** Allocates the link counters in a driver and keeps them up to date. This link must be closed before that driver. */
     synchronized void registerCounters(final CounterProvider provider)
     {
-        for (final LinkCounters.Kind kind : LinkCounters.Kind.values())
+        for (final LinkCounters.Kind kind : EnumSet.range(LinkCounters.Kind.SEALING_ID, LinkCounters.Kind.FAILED_AUTHENTICATIONS))
         {
             counters.put(kind, kind.allocate(provider));
         }

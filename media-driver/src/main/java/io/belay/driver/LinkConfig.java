@@ -129,12 +129,18 @@ public record LinkConfig(Mode mode, Path secretFile, String cluster)
     {
         try
         {
-            return from((key) -> InputText.of(System.getProperty(key, System.getenv().getOrDefault(variableOf(key), ""))));
+            return from(LinkConfig::processValue);
         }
         catch (final IllegalArgumentException ex)
         {
             throw new DriverRefusedException(ex.getMessage(), ex);
         }
+    }
+
+    /** Returns the system property with a key, or else its environment variable, or else an empty string. */
+    static String processValue(final String key)
+    {
+        return InputText.of(System.getProperty(key, System.getenv().getOrDefault(variableOf(key), "")));
     }
 
     /**

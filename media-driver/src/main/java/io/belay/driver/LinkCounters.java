@@ -18,10 +18,10 @@ import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
 
 /**
- * Reads a driver's encryption state and packet loss from its Aeron counters. The key of each encryption counter
+ * Reads a driver's encryption state, offload and packet loss from its Aeron counters. The key of each of Belay's counters
  * is the int32 code of its {@link Kind}.
  * <p>
- * A driver without a secret file, like a stock Aeron driver, has none of these counters. It is reported as sending and accepting
+ * A driver without a secret file, like a stock Aeron driver, has no encryption counters. It is reported as sending and accepting
  * plaintext, and its invalid packets are reported as {@link Kind#REFUSED_FOREIGN}.
  */
 @Internal
@@ -58,7 +58,11 @@ public final class LinkCounters
         /** The number of times that a sending key was rotated because it reached its data limit. */
         REKEYS(10, 0),
         /** The number of datagrams whose authentication tag was wrong. They are also counted in {@link #REFUSED_FOREIGN}. */
-        FAILED_AUTHENTICATIONS(11, 0);
+        FAILED_AUTHENTICATIONS(11, 0),
+        /** The number of datagrams that were sent with segmentation offload. */
+        OFFLOADED(12, 0),
+        /** The number of times that a socket has suspended segmentation offload. */
+        OFFLOAD_FALLBACKS(13, 0);
 
         private final int code;
         private final long withoutFile;
@@ -141,7 +145,7 @@ public final class LinkCounters
             case SECRETS -> Math.min(value, other.get(kind));
             case TAKES_PLAIN, FILE_REFUSED -> Math.max(value, other.get(kind));
             case REFUSED_PLAIN, REFUSED_FOREIGN, REFUSED_REPEATED, REFUSED_STALE, REFUSED_FORBIDDEN, SEALED, REKEYS,
-                FAILED_AUTHENTICATIONS -> value + other.get(kind) - otherAtStart.get(kind);
+                FAILED_AUTHENTICATIONS, OFFLOADED, OFFLOAD_FALLBACKS -> value + other.get(kind) - otherAtStart.get(kind);
         };
     }
 

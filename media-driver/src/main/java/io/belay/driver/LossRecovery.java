@@ -21,7 +21,6 @@ import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.StaticDelayGenerator;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -125,16 +124,20 @@ final class LossRecovery
     }
 
     /** Passes the frames of a sending socket to the controls of its publications. */
-    static class SendingSocket extends SendChannelEndpoint
+    static class SendingSocket extends SegmentingSocket
     {
         private final LossRecovery recovery;
         private final Long2ObjectHashMap<PublicationControl> controls = new Long2ObjectHashMap<>();
         private final DataHeaderFlyweight header = new DataHeaderFlyweight();
 
         SendingSocket(
-            final LossRecovery recovery, final UdpChannel channel, final AtomicCounter status, final MediaDriver.Context context)
+            final LossRecovery recovery,
+            final UdpOffload offload,
+            final UdpChannel channel,
+            final AtomicCounter status,
+            final MediaDriver.Context context)
         {
-            super(channel, status, context);
+            super(offload, channel, status, context);
             this.recovery = recovery;
         }
 
@@ -154,6 +157,7 @@ final class LossRecovery
         public void unregisterForSend(final NetworkPublication publication)
         {
             super.unregisterForSend(publication);
+            offload().setCollecting(false);
             controls.remove(compoundKey(publication.sessionId(), publication.streamId()));
         }
 
@@ -168,20 +172,18 @@ final class LossRecovery
             return null == control ? transmit(frame) : control.send(header, frame);
         }
 
-        /** Sends a frame to all destinations, regardless of the congestion window. */
-        int transmit(final ByteBuffer frame)
-        {
-            return super.send(frame);
-        }
-
         @Override
         public void onNakMessage(
             final NakFlyweight nak, final UnsafeBuffer buffer, final int length, final InetSocketAddress source)
         {
             final PublicationControl control = controls.get(compoundKey(nak.sessionId(), nak.streamId()));
             final long defaultNs = context.retransmitUnicastLingerNs();
-            recovery.lingerNs = null == control ? defaultNs : control.onNak(defaultNs);
+            recovery.lingerNs = null == control ? defaultNs : control.onNak(nak, defaultNs);
             super.onNakMessage(nak, buffer, length, source);
+            if (null != control)
+            {
+                control.flush();
+            }
         }
 
         @Override
@@ -213,6 +215,14 @@ final class LossRecovery
         {
             super(channel, dispatcher, status, context);
             newImages = recovery.newImages;
+        }
+
+        /** Returns whether it is certain that nothing at or after the position of a frame has arrived yet. */
+        final boolean isNew(final DataHeaderFlyweight header)
+        {
+            final ImageControl control = controls.get(compoundKey(header.sessionId(), header.streamId()));
+
+            return null != control && control.isNew(header);
         }
 
         @Override

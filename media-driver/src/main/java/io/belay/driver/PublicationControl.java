@@ -11,6 +11,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.ErrorFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
@@ -22,6 +23,9 @@ import org.agrona.concurrent.status.CountersManager;
  * The sender's side of {@link LossRecovery}, for one publication. It wraps the publication's flow control without changing it,
  * because Aeron calls that in each duty cycle in which the publication has sent nothing. Aeron's conductor initializes and closes
  * it, and the sender calls all other methods.
+ * <p>
+ * Aeron offers one datagram at a time. While the term buffer holds more, they are collected in a {@link DatagramBatch}, and
+ * reported to Aeron as sent. A datagram never waits for one that has not been published yet.
  */
 final class PublicationControl implements FlowControl
 {
@@ -33,6 +37,8 @@ final class PublicationControl implements FlowControl
     private final DriverSocketListener listener;
     private final Runnable onClose;
     private final TailLossProbe probe = new TailLossProbe();
+    private final DatagramBatch batch = new DatagramBatch();
+    private final BatchLossDetector batchLoss = new BatchLossDetector();
     private final Function<InetSocketAddress, BaseRtt> baseRtts;
     private BytesInFlight flight = new BytesInFlight(new BaseRtt());
     private LossRecovery.SendingSocket socket;
@@ -43,6 +49,8 @@ final class PublicationControl implements FlowControl
     private int initialTermId;
     private int termBits;
     private long sentPosition;
+    private long retransmittedPosition;
+    private boolean isRequestDue;
     private boolean isBlocked;
     private boolean isIdle;
     private boolean hasNakScheduler;
@@ -98,7 +106,7 @@ final class PublicationControl implements FlowControl
     {
         final long nowNs = clock.nanoTime();
         final int length = datagram.remaining();
-        final long position = LogBufferDescriptor.computePosition(header.termId(), header.termOffset(), termBits, initialTermId);
+        final long position = positionOf(header.termId(), header.termOffset());
         final boolean isRetransmission = position < sentPosition;
         if (!hasSeveralReceivers && !flight.admits(isRetransmission, nowNs))
         {
@@ -108,35 +116,111 @@ final class PublicationControl implements FlowControl
             return 0;
         }
 
-        final int sentLength = socket.transmit(datagram);
-        if (sentLength == length)
+        // A repeated retransmission is sent on its own, in case the interface drops batches.
+        final boolean mayCollect = position >= retransmittedPosition && socket.segments(length);
+        if (!batch.isEmpty() && !(mayCollect && batch.accepts(datagram, position)) && !flush())
         {
-            // Single short messages on a link without loss are not counted, so that no RTT request delays them.
-            final boolean isCounted = !isIdle || length > SHORT_DATAGRAM_BYTES || probe.hasRecentLoss();
-            if (isCounted && !hasSeveralReceivers && flight.onSent(position, length, isRetransmission, nowNs))
+            return 0;
+        }
+
+        final boolean hasSuccessor = mayCollect && hasSuccessor(datagram);
+        if (hasSuccessor || !batch.isEmpty())
+        {
+            batch.add(datagram, position);
+        }
+        else if (length != socket.transmit(datagram))
+        {
+            return 0;
+        }
+
+        onSent(position, length, isRetransmission, nowNs);
+        if (!hasSuccessor || batch.isFull() || (isRequestDue && !flight.isLinkFast()))
+        {
+            flush();
+        }
+        else
+        {
+            socket.offload().setCollecting(true);
+        }
+
+        return length;
+    }
+
+    /** Returns whether a frame follows a datagram in its term buffer. If that cannot be sent yet, {@link #onIdle} flushes. */
+    private static boolean hasSuccessor(final ByteBuffer datagram)
+    {
+        final int end = datagram.limit();
+        final boolean hasSuccessor = end < datagram.capacity() && 0 != datagram.limit(datagram.capacity()).getInt(end);
+        datagram.limit(end);
+
+        return hasSuccessor;
+    }
+
+    private void onSent(final long position, final int length, final boolean isRetransmission, final long nowNs)
+    {
+        // Single short messages on a link without loss are not counted, so that no RTT request delays them.
+        final boolean isCounted = !isIdle || length > SHORT_DATAGRAM_BYTES || probe.hasRecentLoss();
+        isRequestDue |= isCounted && !hasSeveralReceivers && flight.onSent(position, length, isRetransmission, nowNs);
+        if (isRetransmission)
+        {
+            retransmittedPosition = Math.max(retransmittedPosition, position + length);
+        }
+        else
+        {
+            isIdle = false;
+            sentPosition = position + length;
+            probe.onData(nowNs);
+        }
+    }
+
+    /** Sends the collected datagrams, and then the RTT request that is due. Returns false if the socket has not taken all. */
+    boolean flush()
+    {
+        if (!batch.isEmpty())
+        {
+            socket.offload().setCollecting(false);
+            if (batch.count() >= SegmentingSocket.COUNT_MIN)
             {
-                requestRtt(nowNs);
+                final int singleLength = isMultiDestination ? batch.segmentLength() : 0;
+                batchLoss.onSent(batch.position() + singleLength, batch.length() - singleLength);
             }
 
-            if (!isRetransmission)
+            if (!batch.flush(socket))
             {
-                isIdle = false;
-                sentPosition = position + length;
-                probe.onData(nowNs);
+                listener.onTimerPending();
+
+                return false;
             }
         }
 
-        return sentLength;
+        if (isRequestDue)
+        {
+            isRequestDue = false;
+            requestRtt(clock.nanoTime());
+        }
+
+        return true;
+    }
+
+    private long positionOf(final int termId, final int termOffset)
+    {
+        return LogBufferDescriptor.computePosition(termId, termOffset, termBits, initialTermId);
     }
 
     @Override
     public long onIdle(final long nowNs, final long senderLimit, final long senderPosition, final boolean isEos)
     {
-        if (isBlocked && flight.pollRetry(nowNs))
+        if (senderPosition - batch.position() > 1L << termBits)
+        {
+            batch.clear(); // Without a receiver, Aeron lets spies advance the stream, and reuses the term buffer.
+        }
+
+        final boolean isFlushed = flush();
+        if (isFlushed && isBlocked && flight.pollRetry(nowNs))
         {
             requestRtt(nowNs);
         }
-        else if (!isBlocked && probe.poll(nowNs))
+        else if (isFlushed && !isBlocked && probe.poll(nowNs))
         {
             socket.transmit(frames.heartbeat(sessionId, streamId,
                 LogBufferDescriptor.computeTermIdFromPosition(senderPosition, termBits, initialTermId),
@@ -176,9 +260,13 @@ final class PublicationControl implements FlowControl
      * Records a NAK, and returns for how long repetitions of it must be ignored. A {@link NakScheduler} repeats a NAK only if
      * that is necessary, whereas Aeron's own receiver repeats it every 100 microseconds.
      */
-    long onNak(final long lingerNsMin)
+    long onNak(final NakFlyweight nak, final long lingerNsMin)
     {
         probe.onLoss(clock.nanoTime());
+        if (batchLoss.onNak(positionOf(nak.termId(), nak.termOffset()), nak.length()))
+        {
+            socket.suspend(0);
+        }
 
         return hasNakScheduler && !hasSeveralReceivers ? 0 : Math.max(lingerNsMin, flight.rttNs() + flight.rttNs() / 4);
     }
@@ -200,6 +288,7 @@ final class PublicationControl implements FlowControl
             receiverChangeNs = nowNs;
         }
 
+        batchLoss.onConsumed(positionOf(message.consumptionTermId(), message.consumptionTermOffset()));
         statusNs = nowNs;
         hasSeveralReceivers &= nowNs - receiverChangeNs < RECEIVER_TIMEOUT_NS;
 

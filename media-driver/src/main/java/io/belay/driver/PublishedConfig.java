@@ -37,6 +37,11 @@ final class PublishedConfig
             values.setProperty(LinkConfig.FILE_KEY, link.secretFile().toAbsolutePath().toString());
         }
 
+        if (!UdpOffload.isWanted(config))
+        {
+            values.setProperty(UdpOffload.KEY, "false");
+        }
+
         final Path file = directory.resolve(FILE_NAME);
         try (Writer out = Files.newBufferedWriter(
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----")))))

@@ -64,6 +64,8 @@ final class SimulatedLink implements AutoCloseable
         long jitterNs;
         /** The share of the datagrams that skip the delay. */
         int overtakingPercent;
+        /** Whether datagrams that are due together reach the receiver as one buffer, as far as their lengths allow. */
+        boolean isCoalescing;
         long megabits = 100_000;
         long queueBytes = 1 << 30;
         long byteCount;
@@ -78,7 +80,7 @@ final class SimulatedLink implements AutoCloseable
             return Math.max(0, freeNs - nowNs);
         }
 
-        private void add(final byte[] datagram)
+        void add(final byte[] datagram)
         {
             byteCount += datagram.length;
             datagramCount++;
@@ -95,7 +97,19 @@ final class SimulatedLink implements AutoCloseable
         {
             while (!packets.isEmpty() && packets.peek().dueNs() <= nowNs)
             {
-                relay.send(packets.remove().bytes(), to);
+                final int length = buffer.clear().put(packets.remove().bytes()).position();
+                while (isCoalescing && !packets.isEmpty() && packets.peek().dueNs() <= nowNs && 0 == buffer.position() % length &&
+                    packets.peek().bytes().remaining() <= length && DatagramBatch.fits(buffer.position() / length + 1, length))
+                {
+                    buffer.put(packets.remove().bytes());
+                }
+
+                if (forward.isCoalescing)
+                {
+                    UdpOptions.trySet(relay, UdpOptions.UDP_SEGMENT, length);
+                }
+
+                relay.send(buffer.flip(), to);
             }
         }
     }
@@ -122,7 +136,8 @@ final class SimulatedLink implements AutoCloseable
             .errorHandler(LangUtil::rethrowUnchecked);
         final Link link = Link.open(secrets);
         closeables.push(() -> CloseHelper.close(link));
-        final MediaDriver driver = isUnchanged ? MediaDriver.launch(context) : DriverLaunch.of(context, link);
+        final MediaDriver driver = isUnchanged ?
+            MediaDriver.launch(context) : DriverLaunch.of(context, link, null, new UdpOffload(true), (counters) -> {});
         closeables.push(driver);
         final Aeron aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
@@ -139,6 +154,12 @@ final class SimulatedLink implements AutoCloseable
     {
         return "aeron:udp?mtu=1408|init-term-id=2147483647|term-id=2147483647|term-offset=0|term-length=" + termLength +
             "|endpoint=127.0.0.1:" + relayAddress.getPort();
+    }
+
+    /** Makes the link treat what was sent in one system call as one packet. */
+    void keepBatchesWhole()
+    {
+        UdpOptions.trySet(relay, UdpOptions.UDP_GRO, 1);
     }
 
     String destination()

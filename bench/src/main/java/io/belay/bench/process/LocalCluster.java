@@ -58,7 +58,7 @@ public final class LocalCluster implements AutoCloseable
 
     private static final Map<String, String> COORDINATORS_BY_NODE = Map.of(OWNER, "c1", STANDBY, "c2");
     private static final List<String> DRIVER_KEYS =
-        List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "aeron.");
+        List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "belay.driver.offload", "aeron.");
     private static final long EXIT_TIMEOUT_MS = 10_000;
 
     private final ClusterConfig config = ClusterConfig.pair().with("belay.market.w", "2");

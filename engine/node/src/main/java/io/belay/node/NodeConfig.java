@@ -2,6 +2,7 @@ package io.belay.node;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.driver.DriverLaunch;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.LinkConfig;
 import io.belay.files.cold.ColdConfig;
@@ -61,7 +62,8 @@ import java.util.stream.Collectors;
  * @param markets             all markets, as configured ({@code belay.markets}; required). Once a market has an established
  *                            epoch, the placement recorded in the journal takes precedence.
  * @param directory           the directory of the journal and the mark file ({@code belay.dir}; required).
- * @param aeron               the {@code aeron.*} settings, including {@code aeron.dir}, which are passed to Aeron.
+ * @param aeron               the {@code aeron.*} settings, including {@code aeron.dir}, which are passed to Aeron; and
+ *                            {@code belay.driver.offload} if it is false.
  * @param driverEmbedded      whether the node starts its own media driver ({@code belay.driver.embedded}; default false).
  * @param driverPrivate       whether a node with shared threading may run a private media driver for its links to other nodes
  *                            ({@code belay.driver.private}; default true).
@@ -343,7 +345,7 @@ public record NodeConfig(
             nodes,
             markets,
             settings.path("belay.dir"),
-            settings.aeron(),
+            driverSettings(settings),
             settings.flag("belay.driver.embedded", false),
             settings.flag("belay.driver.private", true),
             settings.durationNs("belay.driver.timeout", "10s", 100 * MS, HOUR_NS),
@@ -398,6 +400,17 @@ public record NodeConfig(
     public static int walMtuBytes(final Settings settings)
     {
         return walMtuBytes(settings, DatagramSize.ETHERNET_BYTES);
+    }
+
+    private static Map<String, String> driverSettings(final Settings settings)
+    {
+        final Map<String, String> values = new TreeMap<>(settings.aeron());
+        if (!settings.flag(DriverLaunch.OFFLOAD_KEY, true))
+        {
+            values.put(DriverLaunch.OFFLOAD_KEY, "false");
+        }
+
+        return Map.copyOf(values);
     }
 
     private static int walMtuBytes(final Settings settings, final int defaultBytes)

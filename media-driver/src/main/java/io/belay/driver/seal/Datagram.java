@@ -33,6 +33,35 @@ public final class Datagram
     {
     }
 
+    /** Returns whether the datagram at the start of a buffer is marked as encrypted. */
+    public static boolean isEncrypted(final DirectBuffer buffer, final int length)
+    {
+        return length > VERSION_OFFSET && VERSION == buffer.getByte(VERSION_OFFSET);
+    }
+
+    /**
+     * Returns the length of the first of several encrypted datagrams of one sender. The next header has the same sender session
+     * id, or an adjacent one if the keys were rotated. Ciphertext matches that and the version with a probability of 2^-70, and
+     * would then be lost like any datagram that fails authentication. The lengths of a publication's frames are multiples of 8.
+     */
+    public static int firstLength(final DirectBuffer buffer, final int length)
+    {
+        for (int offset = OVERHEAD; offset <= length - OVERHEAD; offset += Long.BYTES)
+        {
+            if (VERSION == buffer.getByte(offset + VERSION_OFFSET))
+            {
+                final long rotations = buffer.getLong(offset + SENDER_SESSION_OFFSET, LITTLE_ENDIAN) -
+                    buffer.getLong(SENDER_SESSION_OFFSET, LITTLE_ENDIAN);
+                if (-1 <= rotations && rotations <= 1)
+                {
+                    return offset;
+                }
+            }
+        }
+
+        return length;
+    }
+
     /** Packs the version and the secret id into one 32-bit word. */
     static int versionAndId(final int secretId)
     {

@@ -80,7 +80,7 @@ public final class DatagramDecryptor
             setFloors();
             secret = null;
             final Keyring current = keyring.get();
-            if (length <= Datagram.VERSION_OFFSET || Datagram.VERSION != buffer.getByte(Datagram.VERSION_OFFSET))
+            if (!Datagram.isEncrypted(buffer, length))
             {
                 return current.takesPlain() ? length : refuse(Refusal.PLAIN);
             }

@@ -12,6 +12,7 @@ import io.belay.cli.config.KnownKeys;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.Check;
 import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverLaunch;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.Machine;
@@ -89,6 +90,7 @@ public final class Doctor
         try
         {
             checks.addAll(Preflight.checks(driver, machine));
+            checks.add(DriverLaunch.checkOffload(driver));
         }
         catch (final DriverRefusedException ex)
         {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import io.aeron.CommonContext;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
+import io.belay.driver.DriverLaunch;
 import io.belay.driver.DriverProfile;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.DriverScheduling;
@@ -168,7 +169,8 @@ public final class DriverCommand implements Callable<Integer>
                 CommonContext.AERON_DIR_PROP_NAME, directoryFromEnvironment, "environment variable BELAY_AERON_DIR");
         }
 
-        for (final String key : Stream.concat(LinkConfig.KEYS.stream(), DriverScheduling.KEYS.stream()).toList())
+        for (final String key : Stream.of(LinkConfig.KEYS, DriverScheduling.KEYS, List.of(DriverLaunch.OFFLOAD_KEY))
+            .flatMap(List::stream).toList())
         {
             final String variable = LinkConfig.variableOf(key);
             if (null != System.getenv(variable))

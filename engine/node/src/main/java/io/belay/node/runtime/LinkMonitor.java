@@ -149,6 +149,8 @@ public final class LinkMonitor implements RefusalMonitor.Listener
         gauges.accept(NodeField.LINK_REKEYS, counters.get(LinkCounters.Kind.REKEYS));
         gauges.accept(NodeField.LINK_NAKS, counters.naks());
         gauges.accept(NodeField.LINK_RETRANSMITS, counters.retransmits());
+        gauges.accept(NodeField.LINK_OFFLOADED, counters.get(LinkCounters.Kind.OFFLOADED));
+        gauges.accept(NodeField.LINK_OFFLOAD_FALLBACKS, counters.get(LinkCounters.Kind.OFFLOAD_FALLBACKS));
         if (isSecondOver)
         {
             refusals.poll();
