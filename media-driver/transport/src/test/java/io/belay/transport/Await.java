@@ -10,6 +10,8 @@ import java.util.function.Supplier;
 public final class Await
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
+    /** A check that stalls, such as one that starts a JVM on a busy machine, must not use up the time for the later ones. */
+    private static final int CHECKS_MIN = 5;
     /** Polling takes CPU time from the awaited work, so the pause is a tenth of the elapsed time, within these limits. */
     private static final long PAUSE_NS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long PAUSE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
@@ -27,11 +29,14 @@ public final class Await
 
     public static void until(final String description, final BooleanSupplier condition, final Supplier<Object> currentState)
     {
-        final long startNs = System.nanoTime();
+        long lastCheckNs = System.nanoTime();
+        long waitedNs = 0;
         long cpuNs = 0;
         while (!condition.getAsBoolean())
         {
-            final long waitedNs = System.nanoTime() - startNs;
+            final long nowNs = System.nanoTime();
+            waitedNs += Math.min(nowNs - lastCheckNs, TIMEOUT_NS / CHECKS_MIN);
+            lastCheckNs = nowNs;
             if (waitedNs > TIMEOUT_NS)
             {
                 throw new AssertionError("timed out after " + TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NS) + " s waiting until: " +
