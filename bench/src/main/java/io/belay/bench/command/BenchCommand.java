@@ -8,6 +8,7 @@ import io.belay.bench.compare.CompareCommand;
 import io.belay.bench.compare.FanoutCommand;
 import io.belay.bench.compare.FloorCommand;
 import io.belay.bench.compare.LinksCommand;
+import io.belay.bench.compare.StartUpCommand;
 import io.belay.bench.engine.EngineCommand;
 import io.belay.bench.faults.FaultsCommand;
 import io.belay.bench.files.FilesCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Spec;
         FaultsCommand.class,
         FanoutCommand.class,
         LinksCommand.class,
+        StartUpCommand.class,
         FilesCommand.class,
         KvCommand.class,
         EngineCommand.class,
