@@ -4,6 +4,7 @@
 JAVA_RELEASE_MIN=17
 EXIT_PRECONDITION=6
 CRASH_REPORTS_KEPT=20
+CLASS_ARCHIVE= # See class-archive.sh.
 
 say()
 {
@@ -73,6 +74,21 @@ choose_crash_report()
     done
 }
 
+# Succeeds for a command that ends quickly or mostly waits, whatever the amount of stored data.
+is_short_command()
+{
+    case ${1:-} in
+        "" | -* | help | exit-codes | append | status | cluster | events | readers | handover | promote | assign | rebalance | \
+            config | link | classpath | completion) return 0 ;;
+    esac
+    case "$1 ${2:-}" in
+        *" -h" | *" --help" | "files list" | "files rm" | "kv get" | "kv put" | "kv add" | "kv expire" | "kv txn" | \
+            "kv resend" | "kv status" | "kv shards" | "kv locks") return 0 ;;
+    esac
+
+    return 1
+}
+
 # Replaces this shell with a JVM that runs the jar "$1" with the remaining arguments. The reasons for the JVM flags:
 #   UseSerialGC     The hot paths allocate nothing, so collections are rare. This collector has the cheapest barriers, and no
 #                   background threads that compete with the agents for cores.
@@ -81,7 +97,7 @@ choose_crash_report()
 #   Xms             Unused heap costs nothing, whereas every heap expansion is preceded by a full collection.
 #   CrashOnOutOf... After a failed allocation the state of a process is unknown, and replicas are designed to recover from a
 #                   crash. ExitOnOutOfMemoryError would exit with status 3, which in Belay means a corrupt journal.
-#   TieredStop...   Coordinators and monitoring commands do too little work to repay the cost of the C2 compiler.
+#   TieredStop...   Coordinators, monitoring and short commands do too little work to repay the cost of the C2 compiler.
 #   Tier4...        With many small files, C2 would use 40 % of the CPU time of 'files add'. It still compiles SHA-256 for large
 #                   files.
 #   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority applies to exactly the C2 threads.
@@ -89,6 +105,7 @@ choose_crash_report()
 #   Per...TrapLimit C2 also compiles branches that have not run yet. Otherwise each rare event, such as a new file or a failover,
 #                   deoptimises the duty cycle, which then runs slowly for seconds.
 #   OmitStackTr...  Off: with those limits, even the first exception in compiled code would have no stack trace.
+#   VerifyShared... A damaged class data archive would crash the JVM. With this flag it is ignored, and with -Xlog silently.
 #   UsePerfData     Off: the JVM writes these statistics to a mapped file, which can stall it at any time.
 #   ...disabledSch. Empty: Java otherwise refuses to send the password in HTTPS_PROXY to the proxy.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the cost of the checks is not measurable.
@@ -105,6 +122,7 @@ launch()
     HEAP=-Xms256m
     YOUNG=-Xmn8m
     NICE=
+    ! is_short_command "$@" || COMPILERS=-XX:TieredStopAtLevel=1
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         redis) YOUNG=-Xmn64m ;; # The gateway allocates for each request.
@@ -126,10 +144,12 @@ launch()
     { echo 1 >/proc/$$/timerslack_ns; } 2>/dev/null || :
 
     choose_crash_report "${1:-}"
+    [ -s "$CLASS_ARCHIVE" ] || CLASS_ARCHIVE=
 
     # The user's flags are unquoted so that they are split into words, and come last so that they override the defaults.
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" $UNSAFE_MEMORY ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
+        ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off'} \
         -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"

@@ -14,7 +14,7 @@ put_program()
     cp "$PARTS/belay" "$1/bin/"
     cp -R "$PARTS/monitoring" "$PARTS/kubernetes" "$1/"
     cp "$PRODUCT/belay.jar" "$1/"
-    cp "$PRODUCT"/lib/*.jar "$ROOT/scripts/launch.sh" "$1/lib/"
+    cp "$PRODUCT"/lib/*.jar "$ROOT/scripts/launch.sh" "$ROOT/scripts/class-archive.sh" "$ROOT/scripts/classes.lst" "$1/lib/"
     cp -R "$PRODUCT/lib/aws" "$1/lib/"
     [ ! -d "$PRODUCT/lib/bench" ] || cp -R "$PRODUCT/lib/bench" "$1/lib/"
 }

@@ -22,7 +22,6 @@ final class CrashEnvironment implements AutoCloseable
 
     private final Settings settings;
     private final RunDirectories directories;
-    private final ClassArchive classes;
     private final FaultLibrary library;
     private final String whyNoVolume;
     private final String whyNoNamespaces;
@@ -32,7 +31,6 @@ final class CrashEnvironment implements AutoCloseable
     {
         this.settings = settings;
         this.directories = directories;
-        classes = new ClassArchive(directories.shared(), JavaCommand.ofThisProcess(), JVM_FLAGS);
         library = null == FaultLibrary.whyNot() ? FaultLibrary.compile(directories.shared()) : null;
         whyNoVolume = tryVolume();
         whyNoNamespaces = tryNamespaces();
@@ -97,9 +95,10 @@ final class CrashEnvironment implements AutoCloseable
         return settings;
     }
 
-    ClassArchive classes()
+    /** Returns the command for the processes under test. */
+    JavaCommand java()
     {
-        return classes;
+        return JavaCommand.ofThisProcess().withFlags(JVM_FLAGS);
     }
 
     /** Returns the run's directory in shared memory. */

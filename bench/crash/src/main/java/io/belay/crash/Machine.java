@@ -234,7 +234,7 @@ final class Machine implements AutoCloseable
         }
 
         final String errorFile = "-XX:ErrorFile=" + pair.directory().resolve("log").resolve("crash-of-jvm-%p.log");
-        command.addAll(pair.bench().classes().java().withFlags(List.of(errorFile)).asChild(belay));
+        command.addAll(pair.bench().java().withFlags(List.of(errorFile)).asChild(belay));
         final Path log = pair.directory().resolve("log").resolve(name + "-" + ++starts + "-" + role + ".log");
         pair.note("start " + log.getFileName());
 

@@ -70,9 +70,6 @@ final class Round
             pair.awaitLive();
             pair.wish(History.Instruction.TRADE);
             pair.awaitProgress(STARTED, START_TIMEOUT_MS); // A fault without traffic tests nothing.
-            pair.wish(History.Instruction.REST);
-            pair.bench().classes().make();
-            pair.wish(History.Instruction.TRADE);
             awaitStoredBatches();
             injectAll();
             pair.note("restart dead processes");

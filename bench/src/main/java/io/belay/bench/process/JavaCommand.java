@@ -28,6 +28,7 @@ public final class JavaCommand
         "-agentlib:", "-agentpath:", "-javaagent:", "-Xlog:", "-Xloggc:", "-Xrunjdwp", "-XX:StartFlightRecording",
         "-XX:FlightRecorderOptions", "-Dcom.sun.management.", "-Djava.class.path",
         "-Dbelay.peers.jar");
+    private static final String QUIET_CLASS_ARCHIVE = "-Xlog:cds*=off";
 
     private final String java;
     private final List<String> flags;
@@ -131,6 +132,12 @@ public final class JavaCommand
     public JavaCommand with(final List<String> extraFlags, final String otherClassPath)
     {
         final List<String> all = new ArrayList<>(flags);
+        if (!(otherClassPath + File.pathSeparator).startsWith(classPath + File.pathSeparator))
+        {
+            // With an archive that does not match its class path, a JVM would not even use the JDK's own.
+            all.removeIf((flag) -> flag.startsWith("-XX:SharedArchiveFile=") || flag.equals("-XX:+VerifySharedSpaces"));
+        }
+
         all.addAll(extraFlags);
 
         return new JavaCommand(java, all, otherClassPath);
@@ -206,7 +213,7 @@ public final class JavaCommand
         command.add(java);
         for (final String flag : flags)
         {
-            if (PRIVATE_FLAGS.stream().noneMatch(flag::startsWith))
+            if (QUIET_CLASS_ARCHIVE.equals(flag) || PRIVATE_FLAGS.stream().noneMatch(flag::startsWith))
             {
                 command.add(flag);
             }

@@ -58,6 +58,15 @@ class JavaCommandTest
     }
 
     @Test
+    void shouldPassTheClassArchiveOnlyToAClassPathThatItCovers()
+    {
+        final JavaCommand java = new JavaCommand("java", List.of("-XX:SharedArchiveFile=a.jsa", "-Xlog:cds*=off"), "a.jar");
+
+        assertEquals(List.of("java", "-Xlog:cds*=off", "-jar", "b.jar"), java.with(List.of(), "b.jar").with(List.of()));
+        assertTrue(java.with(List.of(), "a.jar:b.jar").with(List.of()).contains("-XX:SharedArchiveFile=a.jsa"));
+    }
+
+    @Test
     void shouldReplaceTheJarsWithThoseOfAnArchive(@TempDir final Path directory) throws IOException
     {
         final Path archive = directory.resolve("a.jsa");

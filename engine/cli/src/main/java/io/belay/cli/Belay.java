@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -195,7 +196,9 @@ public final class Belay implements Callable<Integer>
 
         one.setExpandAtFiles(ArgumentGuard.mayExpandArgumentFiles(args));
 
-        return one.getSubcommands().size() > 1 ? one : commandLine(); // exit-codes is always registered.
+        final boolean isVersion = 1 == args.length && List.of("-V", "--version").contains(args[0]);
+
+        return isVersion || one.getSubcommands().size() > 1 ? one : commandLine(); // exit-codes is always registered.
     }
 
     private static CommandLine commandLine(final Predicate<String> isWanted, final String subcommand)
@@ -206,10 +209,14 @@ public final class Belay implements Callable<Integer>
             .filter((type) -> isWanted.test(nameOf(type)))
             .forEach((type) -> commands.add(
                 group, KvCommand.class == type ? KvCommand.commandLine(subcommand) : new CommandLine(type))));
-        ServiceLoader.load(SubCommand.class).stream()
-            .filter((provider) -> isWanted.test(nameOf(provider.type())))
-            .map(ServiceLoader.Provider::get)
-            .forEach((plugIn) -> commands.add(plugIn.helpGroup(), new CommandLine(plugIn)));
+        if (1 != commandLine.getSubcommands().size()) // One built-in command starts faster without the plug-ins.
+        {
+            ServiceLoader.load(SubCommand.class).stream()
+                .filter((provider) -> isWanted.test(provider.type().getAnnotation(Command.class).name()))
+                .map(ServiceLoader.Provider::get)
+                .forEach((plugIn) -> commands.add(plugIn.helpGroup(), new CommandLine(plugIn)));
+        }
+
         addSectionHeadings(commandLine); // Before exit-codes is added, whose help must be only its table.
 
         final CommandLine exitCodes = new CommandLine(new ExitCodesCommand());
@@ -287,9 +294,10 @@ public final class Belay implements Callable<Integer>
         command.getSubcommands().values().forEach(Belay::addSectionHeadings);
     }
 
+    /** Returns the name of a built-in command. Reading it from the annotation would load all subcommands. */
     private static String nameOf(final Class<?> type)
     {
-        return type.getAnnotation(Command.class).name();
+        return type.getSimpleName().replace("Command", "").toLowerCase(Locale.ROOT);
     }
 
     /** Prints a usage error and the command's synopsis. The full help is omitted, because it would bury the error. */

@@ -109,8 +109,9 @@ final class Examples
 
     private List<String> framesRead(final int count) throws IOException
     {
-        final Process read = new ProcessBuilder(home.resolve("bin/belay").toString(), "read", "--aeron-dir", driver.toString(),
-            "--market", MARKET, "--all", "--limit", "" + count, "--format", "json").redirectErrorStream(true).start();
+        final Process read = PackageTest.withoutClassArchive(new ProcessBuilder(home.resolve("bin/belay").toString(), "read",
+            "--aeron-dir", driver.toString(), "--market", MARKET, "--all", "--limit", "" + count, "--format", "json"))
+            .redirectErrorStream(true).start();
 
         return BYTES.matcher(new String(read.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).results()
             .map((found) -> found.group(1)).toList();

@@ -42,7 +42,7 @@ final class FakeSystem
 
         for (final String file : List.of(
             "scripts/launch.sh", "scripts/setup.sh", "scripts/belay", "scripts/belay-sim", "scripts/test", "scripts/mvnw",
-            "scripts/modules.sh", "scripts/test-summary.awk", ".ci/run", ".ci/allowed-skips.txt"))
+            "scripts/class-archive.sh", "scripts/modules.sh", "scripts/test-summary.awk", ".ci/run", ".ci/allowed-skips.txt"))
         {
             final Path copy = project().resolve(file);
             Files.createDirectories(copy.getParent());

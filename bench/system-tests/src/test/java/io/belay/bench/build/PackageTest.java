@@ -207,6 +207,14 @@ class PackageTest
         assertTrue(demo.out().contains("'belay demo' is not installed"), demo.out());
     }
 
+    /** The launcher would create the archive in the background, and might still do so after the test. */
+    static ProcessBuilder withoutClassArchive(final ProcessBuilder builder)
+    {
+        builder.environment().merge("JVM_OPTS", "-Xshare:auto", (old, more) -> old + " " + more);
+
+        return builder;
+    }
+
     private static InstalledUnit unit(final String name, final Path program) throws IOException
     {
         return InstalledUnit.read(root.resolve("usr/lib/systemd/system").resolve(name), root, program);
@@ -224,7 +232,7 @@ class PackageTest
             builder.environment().merge("JAVA_OPTS", String.join(" ", Jvm.QUICK_START_FLAGS), (old, more) -> old + " " + more);
         }
 
-        builder.environment().put("NOTIFY_SOCKET", "/run/systemd/notify");
+        withoutClassArchive(builder).environment().put("NOTIFY_SOCKET", "/run/systemd/notify");
         builder.environment().merge("PATH", programs.toString(), (old, first) -> first + ":" + old);
 
         final Process process = builder.start();
@@ -249,7 +257,7 @@ class PackageTest
     private static FakeSystem.Outcome run(final ProcessBuilder builder, final String input)
         throws IOException, InterruptedException
     {
-        final Process process = builder.redirectErrorStream(true).start();
+        final Process process = withoutClassArchive(builder).redirectErrorStream(true).start();
         process.getOutputStream().write(input.getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().close();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

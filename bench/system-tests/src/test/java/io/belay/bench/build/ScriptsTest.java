@@ -336,14 +336,21 @@ class ScriptsTest
 
     /** Installed commands start by the same function. */
     @Test
-    void shouldStartStandaloneCoordinatorWithC1Only() throws IOException, InterruptedException
+    void shouldStartCoordinatorsAndShortCommandsWithC1Only() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
 
-        system.run(belay, "coordinator", "node");
-        assertTrue(system.lastCall().contains(" -XX:TieredStopAtLevel=1 "), system.lastCall());
-        system.run(belay, "node", "coordinator");
-        assertFalse(system.lastCall().contains("TieredStopAtLevel"), system.lastCall());
+        for (final String[] command : new String[][]{{"coordinator", "node"}, {"status", "node"}, {"kv", "get"}})
+        {
+            system.run(belay, command[0], command[1]);
+            assertTrue(system.lastCall().contains(" -XX:TieredStopAtLevel=1 "), system.lastCall());
+        }
+
+        for (final String[] command : new String[][]{{"node", "coordinator"}, {"verify", "status"}, {"kv", "serve"}})
+        {
+            system.run(belay, command[0], command[1]);
+            assertFalse(system.lastCall().contains("TieredStopAtLevel"), system.lastCall());
+        }
     }
 
     @Test
