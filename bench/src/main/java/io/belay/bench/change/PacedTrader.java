@@ -26,12 +26,12 @@ public final class PacedTrader
     private static final long CLIENT_TIMEOUT_NS = 30_000_000_000L;
     private static final int IN_FLIGHT_MAX = 1024;
     private static final int SLOT_MASK = IN_FLIGHT_MAX - 1;
-    private static final int RESEND_BUFFER_LENGTH = 4 << 20;
+    static final int RESEND_BUFFER_LENGTH = 4 << 20;
     /**
      * Half the interval between appends at the default rate. With shorter parks this thread uses more CPU than any other on a
      * two-core machine.
      */
-    private static final long IDLE_NS = 100_000;
+    static final long IDLE_NS = 100_000;
     /** The description of the idle strategy for the result file. */
     static final String IDLE = "parks for " + IDLE_NS / 1_000 + " us";
 

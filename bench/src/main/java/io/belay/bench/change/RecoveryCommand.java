@@ -1,12 +1,17 @@
 package io.belay.bench.change;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
+import io.belay.bench.compare.Baseline;
 import io.belay.bench.floor.JournalReplay;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.process.IdleDiskWaiter;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
+import io.belay.bench.result.Goal;
 import io.belay.bench.result.RecoveryGoals;
 import io.belay.bench.run.Benchmark;
 import io.belay.bench.run.Findings;
@@ -24,7 +29,9 @@ import picocli.CommandLine.Option;
     name = "recovery",
     description = "Measures how fast nodes recover. Kills a standby, appends --frames frames without it, and restarts it under " +
         "live load. Reports the catch-up rate, compared with a replay of the same files, and the effect on append latency. " +
-        "Then repeatedly kills and restarts the owner, and reports the time until its market is live.",
+        "Then repeatedly kills and restarts the owner, and reports the time until its market is live. With --baseline, " +
+        "it instead compares the catch-up of stored batches with that build in alternating rounds, with an MTU of 1500: in " +
+        "network namespaces if they are available, otherwise on loopback. That goal refers to release 0.3.0.",
     footerHeading = "%nExit status:%n",
     footer = {
         "  0   the measurement completed",
@@ -59,6 +66,15 @@ public final class RecoveryCommand extends Benchmark
         description = "Number of times that the owner is killed and restarted. Default: ${DEFAULT-VALUE}.")
     private int restarts;
 
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "Another build of Belay to compare with. In a git clone, scripts/baseline builds the last release.")
+    private Path baseline;
+
+    @QuickDefault("1")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "10",
+        description = "With --baseline: number of rounds, among which --frames is divided. Default: ${DEFAULT-VALUE}.")
+    private int rounds;
+
     @Mixin
     private SystemOptions system;
 
@@ -72,6 +88,11 @@ public final class RecoveryCommand extends Benchmark
     {
         PacedTrader.check(rate);
         found = findings;
+        if (null != baseline)
+        {
+            return compare(Baseline.in(baseline));
+        }
+
         found.announce(START_SECONDS + baselineMs() / 1e3 + frames / FRAMES_PER_SECOND + restarts * RESTART_SECONDS);
         try (LocalCluster cluster = new LocalCluster(found.directory(), keep))
         {
@@ -83,6 +104,22 @@ public final class RecoveryCommand extends Benchmark
         settings.put("frames missed", Long.toString(frames));
         found.describe("belay", settings, RecoveryRun.WARM_UP_MS / 1000 + "s of each load that counts");
         write(found.file(system.profile(), 1, RecoveryGoals.rows(found.results())));
+
+        return ExitCodes.OK;
+    }
+
+    private int compare(final Baseline other) throws RunException, IOException, InterruptedException
+    {
+        if (rounds < 1 || frames < rounds || keep)
+        {
+            throw new LoadException("with --baseline, --rounds must be from 1 to --frames, and --keep is not supported");
+        }
+
+        found.announce(START_SECONDS + frames / FRAMES_PER_SECOND + rounds * RESTART_SECONDS);
+        new CatchUpComparison(found, system.settings(PacedTrader.IDLE, 1), frames / rounds, bytes, rate).run(other, rounds);
+        final List<Goal> goals = RecoveryGoals.rows(found.results());
+        write(found.file(system.profile(), rounds, goals));
+        found.screen().goals(goals, found.failures());
 
         return ExitCodes.OK;
     }

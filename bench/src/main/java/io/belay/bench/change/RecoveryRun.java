@@ -40,6 +40,8 @@ public final class RecoveryRun
     private static final long POLL_INTERVAL_MS = 5;
     /** The poll interval during a catch-up. It is long because each poll takes a millisecond of CPU time from the nodes. */
     private static final long CATCH_UP_POLL_INTERVAL_MS = 100;
+    /** The same for a catch-up that may take only a second. */
+    private static final long SHORT_CATCH_UP_POLL_INTERVAL_MS = 25;
 
     private final LocalCluster cluster;
     private final int bytes;
@@ -126,6 +128,12 @@ public final class RecoveryRun
     /** Like {@link #trade}, and returns the last slice. */
     public Traffic tradeInSlices(final int rate, final SlicedWork work) throws RunException, IOException, InterruptedException
     {
+        return tradeInSlices(rate, () -> Thread.sleep(WARM_UP_MS), work);
+    }
+
+    private Traffic tradeInSlices(final int rate, final Work warmUp, final SlicedWork work)
+        throws RunException, IOException, InterruptedException
+    {
         final PacedTrader trader = startTrader(rate);
         final AtomicLong startNs = new AtomicLong();
         final Supplier<Traffic> slices = () ->
@@ -136,7 +144,7 @@ public final class RecoveryRun
         };
         try
         {
-            Thread.sleep(WARM_UP_MS);
+            warmUp.run();
             trader.takeLongestNs();
             trader.takeTimes();
             startNs.set(System.nanoTime());
@@ -183,6 +191,22 @@ public final class RecoveryRun
         awaitLive(2);
 
         return new Rejoin(missed, caughtUpNs, System.nanoTime() - startNs);
+    }
+
+    /** Restarts the standby during appends. The window is from its start-up until it has the entries that it had missed. */
+    Traffic tradeDuringCatchUp(final int rate) throws RunException, IOException, InterruptedException
+    {
+        final AtomicLong missed = new AtomicLong();
+        final Work restart = () ->
+        {
+            cluster.start(STANDBY);
+            missed.set(position(OWNER));
+        };
+        final Traffic traffic = tradeInSlices(rate, restart, (slices) -> cluster.await("the standby has not caught up",
+            SHORT_CATCH_UP_POLL_INTERVAL_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed.get()));
+        awaitLive(2);
+
+        return traffic;
     }
 
     private long position(final String node)
@@ -237,7 +261,7 @@ public final class RecoveryRun
         }
     }
 
-    private void awaitLive(final int w) throws RunException, InterruptedException
+    void awaitLive(final int w) throws RunException, InterruptedException
     {
         cluster.awaitLive(OWNER, w, POLL_INTERVAL_MS, TIMEOUT_NS);
     }

@@ -34,6 +34,8 @@ enum KnownSystem
         "The same datagrams go to an unrelated socket of the benchmark."),
     BELAY_ALONE("belay-alone", "Belay, standby down", false,
         "The standby is down, and the market runs degraded on the owner's disk only (W=1)."),
+    BASELINE_CATCH_UP("baseline-catch-up", "The baseline during a catch-up", false,
+        "Another build of Belay, while its standby catches up."),
     BELAY_CATCH_UP("belay-catch-up", "Belay during a catch-up", false,
         "The standby has restarted and is receiving the entries that it missed (W=1 until it has caught up)."),
     BELAY_16_READERS("belay-16-readers", "Belay, 16 readers", true,

@@ -1,5 +1,6 @@
 package io.belay.bench.result;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import static io.belay.bench.result.Bounds.atLeast;
@@ -16,6 +17,9 @@ public final class RecoveryGoals
     public static final String CATCHING_UP = "belay-catch-up";
     /** Metric name: frames per second of the standby's catch-up. */
     public static final String CATCH_UP = "catch-up.rate";
+    /** Like {@link #CATCHING_UP} and {@link #CATCH_UP}, for the baseline. */
+    public static final String BASELINE_CATCHING_UP = "baseline-catch-up";
+    public static final String BASELINE_CATCH_UP = "catch-up.rate.baseline";
     /** Metric name: frames per second of a replay that only reads and validates. */
     public static final String REPLAY = "replay.rate";
     /** Metric name: frames per second of a replay to an Aeron channel. */
@@ -27,13 +31,27 @@ public final class RecoveryGoals
     {
     }
 
-    /** Returns all rows in display order. */
+    /** Returns the rows of a run with a baseline, of one without, or of both if they were merged. */
     public static List<Goal> rows(final Results results)
     {
+        final List<Goal> rows = new ArrayList<>();
+        if (!results.figure(BASELINE_CATCH_UP).isEmpty())
+        {
+            rows.add(results.ratio("catch-up of batches beside live appends, frames/s, against the baseline", atLeast(1.5, 3),
+                CATCH_UP, BASELINE_CATCH_UP));
+        }
+
+        if (rows.isEmpty() || !results.figure(REPLAY).isEmpty())
+        {
+            rows.addAll(rowsWithoutBaseline(results));
+        }
+
+        return rows;
+    }
+
+    private static List<Goal> rowsWithoutBaseline(final Results results)
+    {
         return List.of(
-            results.ratio("catch-up beside live appends, frames/s, against a replay of the same files over Aeron's UDP",
-                atLeast(0.5, 1), CATCH_UP, REPLAY_AERON),
-            results.ratio("the same against a replay that only reads and checks them", atLeast(0.5, 1), CATCH_UP, REPLAY),
             results.ratio("p99 of live appends beside a catch-up, against without", atMost(2, 1.2),
                 results.latencyRatio(CATCHING_UP, DEGRADED, Measurement::p99Ns)),
             results.goal("restart of an owner after a kill, until its market is live on two disks", "s", atMost(3, 2), RESTART));

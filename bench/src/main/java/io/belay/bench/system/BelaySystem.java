@@ -69,6 +69,15 @@ public final class BelaySystem
         processes = cluster.processes();
         directories = cluster.directories();
         final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
+        prepare(cluster, settings, hosts, markets);
+        cluster.start(nodes);
+    }
+
+    /** Configures a pair on the first two hosts, and starts its media drivers. */
+    public static void prepare(
+        final LocalCluster cluster, final BelaySettings settings, final Hosts hosts, final List<String> markets)
+        throws RunException, InterruptedException
+    {
         for (int i = 0; !hosts.isLoopback() && i < LocalCluster.NODES.size(); i++)
         {
             final String node = LocalCluster.NODES.get(i);
@@ -81,8 +90,6 @@ public final class BelaySystem
         {
             cluster.startDriver(STANDBY);
         }
-
-        cluster.start(nodes);
     }
 
     /**

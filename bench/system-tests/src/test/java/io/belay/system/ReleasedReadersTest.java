@@ -70,6 +70,9 @@ class ReleasedReadersTest
         assertEquals(BatchStorage.ALLOWED, BatchStorage.of(node.status()));
         assertRejected(old(readAll()));
 
+        restart(BatchStorage.ALLOWED);
+        assertRejected(old(readAll()));
+
         cluster.with("belay.journal.batches", "NEVER");
         restart(BatchStorage.DISABLED);
         append();
