@@ -125,13 +125,15 @@ public final class ChronicleJournal implements Journal
         this.appendedSequence = opener.lastSequence();
         this.durableSequence = appendedSequence;
         this.fileFirstSequence = appendedSequence + 1;
-        retention = new Retention(catalog, paths, journalId, config, clock, disk);
+        retention = new Retention(catalog, paths, journalId, config, clock, disk).offeringTo(opener.pool()::offer);
         sharedHolder = retention.newHolder("program");
         trimmer = new EpochTrimmer(catalog);
         sealer =
             new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener);
+        sealer.reportTo(opener.pool());
         housekeeping = new JournalHousekeeping(
             preparer,
+            opener.pool(),
             sealer.aroundEachFile(trimmer::propose, trimmer::applyConfirmed),
             retention,
             new HousekeepingThrottle(() -> isRolling ? 0 : durableBytes),
@@ -140,7 +142,7 @@ public final class ChronicleJournal implements Journal
             clock.wall(),
             (ex) -> fail("housekeeping", ex));
         background = new IoThreadSync(this, writer, clock.monotonic());
-        parts = List.of(background, config, catalog, sealer, disk);
+        parts = List.of(background, config, catalog, sealer, opener.pool(), disk);
     }
 
     /**

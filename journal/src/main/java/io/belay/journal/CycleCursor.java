@@ -2,6 +2,7 @@ package io.belay.journal;
 
 import io.belay.journal.cycle.CycleBytes;
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.MappedBytes;
 import io.belay.journal.cycle.StreamingBytes;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
@@ -50,6 +51,8 @@ public final class CycleCursor
     private final Crc32c crc = new Crc32c();
     /** Null if the file's format has no batches. */
     private final FrameBatch batch;
+    /** False after the header of a reused file, where a torn write can expose a stale word that resembles metadata. */
+    private final boolean mayHaveMetadata;
     private boolean checksBatchEnvelopes = true;
     private boolean isInBatch;
     private boolean isFrameRepeated;
@@ -79,6 +82,7 @@ public final class CycleCursor
         this.offset = fromOffset;
         this.expectedSequence = firstSequence;
         this.batch = hasBatches ? new FrameBatch() : null;
+        this.mayHaveMetadata = 0 == fromOffset || !(bytes instanceof MappedBytes mapped && mapped.isReused());
     }
 
     /**
@@ -178,6 +182,11 @@ public final class CycleCursor
             if (0 == (word & META_DATA))
             {
                 return isAvailable(WORD + length) ? entry(length, checkBytes) : stop(CycleDefect.CUT_SHORT);
+            }
+
+            if (!mayHaveMetadata)
+            {
+                return stop(CycleDefect.LENGTH);
             }
 
             nextOffset = after(length);

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
 import io.belay.journal.chronicle.Retention;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.IoRetry;
 import io.belay.support.api.PublicApi;
@@ -30,6 +31,8 @@ public final class JournalHousekeeping implements Agent
     private static final int NOT_URGENT = 1;
 
     private final CyclePreparer preparer;
+    private final FilePool pool;
+    private final LongSupplier durableSequence;
     private final CycleSealer sealer;
     private final Retention retention;
     private final HousekeepingThrottle throttle;
@@ -44,6 +47,7 @@ public final class JournalHousekeeping implements Agent
 
     JournalHousekeeping(
         final CyclePreparer preparer,
+        final FilePool pool,
         final CycleSealer sealer,
         final Retention retention,
         final HousekeepingThrottle throttle,
@@ -53,6 +57,8 @@ public final class JournalHousekeeping implements Agent
         final Consumer<JournalException> onFailure)
     {
         this.preparer = preparer;
+        this.pool = pool;
+        this.durableSequence = durableSequence;
         this.sealer = sealer;
         this.retention = retention;
         this.throttle = throttle;
@@ -79,6 +85,12 @@ public final class JournalHousekeeping implements Agent
 
         try
         {
+            pool.trimIfDue();
+            if (null != blockedReason() || null != preparer.failureReason())
+            {
+                pool.release();
+            }
+
             // The next file comes first, because a roll may have to wait for it.
             if (preparer.catchUp(throttle) ||
                 ((sealer.isFollowing() || throttle.isBehind(sealer.doneBytes())) && sealingRetry.attempt(largeSealStep)))
@@ -91,7 +103,7 @@ public final class JournalHousekeeping implements Agent
             final boolean isBusy = throttle.isWriterFaster();
 
             return (!isBusy && preparer.doWork(HousekeepingThrottle.SMALL_BYTES)) || sealingRetry.attempt(smallSealStep) ||
-                deletionRetry.attempt(deletionStep) || isBusy ? NOT_URGENT : 0;
+                deletionRetry.attempt(deletionStep) || isBusy || pool.fill(durableSequence.getAsLong()) ? NOT_URGENT : 0;
         }
         catch (final JournalException ex)
         {
@@ -146,6 +158,7 @@ public final class JournalHousekeeping implements Agent
         isStopped = true;
         sealer.close();
         retention.stop();
+        pool.stop();
     }
 
     @Override

@@ -5,6 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
+import io.belay.journal.chronicle.internal.FilePool;
+import io.belay.journal.cycle.Envelope;
+import io.belay.journal.internal.JournalPool;
+import io.belay.journal.internal.access.JournalParts;
+import io.belay.wire.Crc32c;
+import io.belay.wire.Entry;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -14,6 +20,8 @@ import org.agrona.concurrent.EpochClock;
 public final class CutDisk
 {
     private static final double TORN_PAGE_SHARE = 0.3;
+    private static final int SECTOR = 512;
+    private static final int RECORD_OVERHEAD = Integer.BYTES + Envelope.LENGTH + Entry.FRAME_BYTES_OFFSET;
 
     private final StableDisk disk = new StableDisk();
     private final Frames frames = new Frames();
@@ -77,6 +85,53 @@ public final class CutDisk
     public void append(final Journal journal, final int payloadLength)
     {
         journal.append(frames.buffer(), 0, frames.frame(journal.appendedSequence() + 1, payloadLength));
+    }
+
+    /** Appends numbered frames whose records end at sector boundaries, until the next roll. The journal must be synced. */
+    public void appendSectors(final ChronicleJournal journal, final int count) throws IOException
+    {
+        append(journal, Math.floorMod(-endOffset(journal) - RECORD_OVERHEAD, SECTOR));
+        for (int i = 1; i < count; i++)
+        {
+            append(journal, SECTOR - RECORD_OVERHEAD);
+        }
+    }
+
+    /** Appends a frame whose payload is a valid record, which claims that all entries before a sequence are fsynced. */
+    public void appendImitation(final Journal journal, final long sequence)
+    {
+        final Frames inner = new Frames();
+        final Crc32c crc = new Crc32c();
+        final int innerLength = inner.frame(sequence, 0);
+        final int length = frames.frame(journal.appendedSequence() + 1, RECORD_OVERHEAD);
+        frames.buffer().putInt(Entry.FRAME_BYTES_OFFSET, Envelope.alignedLength(innerLength));
+        final int envelope = Entry.FRAME_BYTES_OFFSET + Integer.BYTES;
+        Envelope.encode(frames.buffer(), envelope, sequence, sequence - 1, inner.buffer(), 0, innerLength, crc);
+        crc.seal(frames.buffer(), 0, length);
+        journal.append(frames.buffer(), 0, length);
+    }
+
+    /** Returns the offset after the last record that has been written to the newest file. */
+    static int endOffset(final ChronicleJournal journal) throws IOException
+    {
+        try (CycleFile file = CycleFile.open(journal.cycles().get(journal.cycles().size() - 1).path()))
+        {
+            final CycleCursor cursor = file.cursor();
+            while (CycleCursor.Step.ENTRY == cursor.skip())
+            {
+                Thread.onSpinWait();
+            }
+
+            return cursor.nextOffset();
+        }
+    }
+
+    /** Enables the pool even without direct I/O, so that a run is the same on every file system. */
+    public static JournalPool enablePool(final ChronicleJournal journal, final int filesMax)
+    {
+        JournalParts.get(journal, FilePool.class).enable(filesMax);
+
+        return new JournalPool(journal);
     }
 
     /** Reads up to the end or the first entry that differs from what was appended, and returns the last correct sequence. */

@@ -133,6 +133,18 @@ final class StableDisk implements Disk
     }
 
     @Override
+    public boolean overwritesInPlace(final Path directory)
+    {
+        return true;
+    }
+
+    @Override
+    public boolean isUnshared(final Path file)
+    {
+        return true;
+    }
+
+    @Override
     public int directBytes(final Path file)
     {
         return kernel.directBytes(file);

@@ -74,6 +74,8 @@ enum Scenario
     DAMAGED_FRAME_WITHOUT_A_SNAPSHOT(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameWithoutSnapshot()),
     /** RESTORED: the page cache hides bad sectors, and the power is cut at each step of their repair. */
     INTERRUPTED_FILE_REPAIR(SimScript::repairFile),
+    /** S1, S8: the power is cut while retired files are overwritten. */
+    TORN_WRITE_IN_A_REUSED_FILE(SimScript::reuseFiles),
     /** LEASED: the standby is promoted in a partition. Its clock is as fast, and the owner's as slow, as leases allow. */
     LEASE_PROMOTION_IN_A_PARTITION(Mix.LEASES, (script) -> script.leases().promoteInAPartition()),
     /** LEASED: the standby restarts in a partition, and is promoted at once. */

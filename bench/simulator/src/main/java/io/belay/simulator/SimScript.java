@@ -74,6 +74,12 @@ final class SimScript
         SimFileRepair.play(world.random());
     }
 
+    /** Reuses files of the production journal. */
+    void reuseFiles()
+    {
+        SimFileReuse.play(world.random());
+    }
+
     /** Returns the steps of the scenarios about the key-value store. */
     SimStoreScript store()
     {

@@ -14,6 +14,7 @@ import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
 import io.belay.journal.WriteMode;
+import io.belay.journal.internal.JournalPool;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.FilesKeys;
@@ -119,6 +120,8 @@ import java.util.stream.Collectors;
  * @param plainStreams        the markets that have no snapshots ({@code belay.market.NAME.snapshots=NONE}; none by default).
  * @param defaultStreams      those of them that are declared only by {@code belay.market.snapshots=NONE}.
  * @param coldKeepMs          the age at which their backups expire; 0 for never ({@code belay.files.cold.keep}; default 0).
+ * @param poolFiles           the maximum number of zero-filled journal files that are kept for bursts; 0 also turns off the reuse
+ *                            of retired files ({@code belay.journal.pool.files}; default 8).
  */
 @PublicApi
 public record NodeConfig(
@@ -160,10 +163,12 @@ public record NodeConfig(
     long scrubIntervalMs,
     Set<String> plainStreams,
     Set<String> defaultStreams,
-    long coldKeepMs)
+    long coldKeepMs,
+    int poolFiles)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
+    private static final int POOL_FILES_DEFAULT = 8;
     private static final String CLIENTS = "clients";
     public static final String STANDBY_LOST = "standby.lost";
     public static final String DEGRADE_AFTER = "degrade.after";
@@ -297,7 +302,7 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0);
+            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT);
     }
 
     /**
@@ -381,7 +386,8 @@ public record NodeConfig(
             cold.plainStreams(),
             cold.plainStreams().stream().filter((market) -> !settings.isSet(marketKey(market, "snapshots")))
                 .collect(Collectors.toUnmodifiableSet()),
-            cold.keepMs());
+            cold.keepMs(),
+            settings.count("belay.journal.pool.files", Integer.toString(POOL_FILES_DEFAULT), 0, JournalPool.FILES_MAX));
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         RedisKeys.check(settings);

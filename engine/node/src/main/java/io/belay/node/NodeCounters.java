@@ -102,6 +102,14 @@ public final class NodeCounters
         DAMAGE_FOUND(112, "damage-found", "damageFound", Unit.TOTAL, "journal files and snapshots found to be damaged"),
         FILES_REPAIRED(113, "files-repaired", "filesRepaired", Unit.TOTAL, "damaged files that were repaired or replaced"),
         SCRUB_BACKLOG(119, "scrub-backlog", "scrubBacklogBytes", Unit.COUNT, "bytes of new sealed files not yet verified"),
+        FILES_REUSED(90, "files-reused", "filesReused", Unit.TOTAL, "journal files started by overwriting a retired file"),
+        FILES_FROM_POOL(91, "files-from-pool", "filesFromPool", Unit.TOTAL,
+            "journal files started from the pool of zero-filled files"),
+        FILES_ZERO_FILLED(92, "files-zero-filled", "filesZeroFilled", Unit.TOTAL,
+            "journal files started after they were filled with zeros just ahead of the writer"),
+        FILES_ALLOCATED(93, "files-allocated", "filesAllocated", Unit.TOTAL,
+            "journal files started with blocks that were only allocated, which makes writes slower"),
+        POOL_FILES(94, "pool-files", "poolFiles", Unit.COUNT, "zero-filled journal files that are ready in the pool"),
         /** The id of the secret that encrypts outgoing datagrams; -1 while they are sent as plaintext. */
         LINK_SEALING_ID(33, "link-sealing-id"),
         /** The code of a {@link io.belay.node.status.LinkStatus.Network}. */

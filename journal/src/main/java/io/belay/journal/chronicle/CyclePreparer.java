@@ -10,6 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 import com.sun.nio.file.ExtendedOpenOption;
+import io.belay.journal.chronicle.internal.FileOrigin;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
@@ -26,6 +28,7 @@ import org.agrona.concurrent.EpochClock;
  * At low write rates the file is slowly filled with zeros: a synchronous write into initialized blocks updates no metadata, and
  * takes about two thirds of the time. Under load the zeros would cost more than they save, so once the writer outruns them the
  * rest of the file is only allocated. That needs direct I/O and {@link Disk#allocate}; otherwise the zeros are written faster.
+ * A file from the {@link FilePool} takes precedence, because its blocks are already initialized.
  * <p>
  * If the file will be written with direct I/O, the zeros are written with direct I/O too, in large chunks. Otherwise they are
  * written 4 KiB at a time, because after larger writes into the page cache every small fsync writes a chunk of that larger size
@@ -61,6 +64,8 @@ public final class CyclePreparer implements AutoCloseable
     private int fsyncedBytes;
     private boolean isAllocated;
     private final IoRetry ioRetry;
+    private FilePool pool; // Null if every file is created anew.
+    private FileOrigin origin;
     private volatile boolean ready;
 
     CyclePreparer(
@@ -98,12 +103,18 @@ public final class CyclePreparer implements AutoCloseable
         zeros = page;
     }
 
+    /** Sets the pool. Call this before the first file is prepared. */
+    void usePool(final FilePool filePool)
+    {
+        pool = filePool;
+    }
+
     /**
      * Returns the length to which Chronicle Queue would extend the file: whole mapping blocks plus a quarter of a block.
      * Chronicle Queue does not resize a file that already has this length. The range after {@code cycleBytes} stays sparse and is
      * never accessed.
      */
-    private static long fileBytes(final int cycleBytes, final int blockBytes)
+    static long fileBytes(final int cycleBytes, final int blockBytes)
     {
         final long blocks = ((long)cycleBytes + blockBytes - 1) / blockBytes;
 
@@ -189,6 +200,10 @@ public final class CyclePreparer implements AutoCloseable
         {
             file = WriteThroughFile.open(readyPath, directBytes > 0);
             file.moveTo(target);
+            if (null != pool)
+            {
+                pool.onFileStarted(origin);
+            }
 
             return file;
         }
@@ -225,6 +240,11 @@ public final class CyclePreparer implements AutoCloseable
 
         try
         {
+            if ((null == filling || isUrgent) && takeFromPool(isUrgent))
+            {
+                return true;
+            }
+
             if (null == filling)
             {
                 begin();
@@ -278,6 +298,19 @@ public final class CyclePreparer implements AutoCloseable
         }
     }
 
+    private boolean takeFromPool(final boolean isUrgent) throws IOException
+    {
+        final FileOrigin taken = null == pool ? null : pool.moveTo(readyPath, isUrgent);
+        if (null != taken)
+        {
+            close();
+            Files.deleteIfExists(fillingPath);
+            becomeReady(taken);
+        }
+
+        return null != taken;
+    }
+
     private void begin() throws IOException
     {
         filledBytes = 0;
@@ -314,7 +347,13 @@ public final class CyclePreparer implements AutoCloseable
         filling.close();
         filling = null;
         Files.move(fillingPath, readyPath, StandardCopyOption.ATOMIC_MOVE);
+        becomeReady(filledBytes < cycleBytes ? FileOrigin.ALLOCATED : FileOrigin.ZERO_FILLED);
+    }
+
+    private void becomeReady(final FileOrigin fileOrigin) throws IOException
+    {
         disk.fsyncDirectory(directory);
+        origin = fileOrigin;
         ioRetry.onSuccess();
         ready = true;
     }

@@ -15,6 +15,7 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFailedException;
 import io.belay.journal.JournalListener;
 import io.belay.journal.Markets;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
@@ -51,6 +52,7 @@ public final class CycleSealer implements AutoCloseable
     private final ClientsFileSchedule schedule;
     private Consumer<Markets> beforeFile = (markets) -> {};
     private Consumer<Markets> afterFile = (markets) -> {};
+    private FilePool pool; // Null if no file is reused.
     private Path path;
     private SealingWalk walk;
     private CycleSummary pendingSummary;
@@ -90,6 +92,12 @@ public final class CycleSealer implements AutoCloseable
         afterFile = after;
 
         return this;
+    }
+
+    /** Sets the pool that is told which files may be reused. */
+    public void reportTo(final FilePool filePool)
+    {
+        pool = filePool;
     }
 
     /** Returns whether the next file to seal is in the cache, from which it should be read before it is overwritten. */
@@ -165,6 +173,11 @@ public final class CycleSealer implements AutoCloseable
             {
                 afterFile.accept(walk.markets());
                 pendingSummary = walk.summary(clock.time());
+                if (walk.isReusable())
+                {
+                    pool.allowReuse(pendingSummary);
+                }
+
                 isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength()) || isClientsRequested;
                 isClientsWritten = false;
                 sealedMarkets = walk.markets();
@@ -205,6 +218,7 @@ public final class CycleSealer implements AutoCloseable
         }
 
         walk = SealingWalk.open(path, directBytes, cached, marketsBefore(cycles, index));
+        walk.checkForReuse(null != pool && pool.isReusing());
         beforeFile.accept(walk.markets());
 
         return true;

@@ -20,6 +20,7 @@ import io.belay.journal.JournalListener;
 import io.belay.journal.Markets;
 import io.belay.journal.ReadPermission;
 import io.belay.journal.WriteMode;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
@@ -48,6 +49,7 @@ public final class JournalOpener
     private final CycleCatalog catalog = new CycleCatalog();
     private JournalLock lock;
     private JournalScan scan;
+    private FilePool pool;
     private CyclePreparer preparer;
     private CycleWriter writer;
     private WriteCache cache;
@@ -158,6 +160,9 @@ public final class JournalOpener
         final MarkerFile identity = MarkerFile.read(paths.identity());
         new CycleReplacement(paths, disk).recover();
         scan = JournalScan.of(paths, config.checkedBytes());
+        final long fileBytes = CyclePreparer.fileBytes(config.cycleBytes(), config.blockBytes());
+        pool = new FilePool(config, fileBytes, catalog, clock.monotonic(), disk);
+        pool.recover();
         final List<Cycle> sealed = new JournalRecovery(paths.queue(), paths.cycles(), disk).run(scan);
         journalId = scan.isEmpty() ? newId.applyAsLong(newJournalId()) : scan.journalId();
 
@@ -197,11 +202,13 @@ public final class JournalOpener
             WriteMode.DIRECT == config.writeMode(),
             clock.wall(),
             disk);
+        preparer.usePool(pool);
 
         // Must precede the creation of the Chronicle queue, which maps files of its own. On a full disk, a write to one of those
         // would kill the process.
         if (!preparer.prepareNow(false))
         {
+            pool.release();
             throw new JournalFullException("journal " + paths.directory() + " cannot be opened: " +
                 preparer.failureReason() + ". Free disk space, or reduce retention.");
         }
@@ -273,6 +280,11 @@ public final class JournalOpener
     public Markets markets()
     {
         return scan.markets();
+    }
+
+    public FilePool pool()
+    {
+        return pool;
     }
 
     public CyclePreparer preparer()

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
 import io.belay.journal.JournalFullException;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleMap;
 import io.belay.journal.cycle.CycleName;
@@ -180,7 +181,7 @@ final class JournalRecovery
     {
         try (Stream<Path> paths = Files.list(directory))
         {
-            for (final Path path : paths.filter(path -> path.toString().endsWith(suffix)).toList())
+            for (final Path path : paths.filter(path -> path.toString().endsWith(suffix) && !FilePool.isPoolFile(path)).toList())
             {
                 Files.delete(path);
             }
@@ -189,7 +190,7 @@ final class JournalRecovery
 
     /**
      * Deletes what is left: old names of moved files, prepared files, files without valid content, and Chronicle Queue's
-     * metadata.
+     * metadata. The files of the {@link FilePool} remain.
      */
     private static void deleteAll(final Path directory) throws IOException
     {

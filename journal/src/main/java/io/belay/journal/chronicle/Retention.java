@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -36,6 +37,7 @@ public final class Retention
     private final RetentionReserve reserve;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
+    private Consumer<Cycle> beforeDeletion = (cycle) -> {};
     private Cycle pendingDeletion;
     private volatile long dueSequence;
 
@@ -57,6 +59,14 @@ public final class Retention
         final long ageMaxMs = config.retentionAgeMs();
         ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
         rolls = new RollSchedule(clock.monotonic(), ageMaxMs);
+    }
+
+    /** Sets a consumer that may take each retired file away, by renaming it, just before it would be deleted. */
+    public Retention offeringTo(final Consumer<Cycle> consumer)
+    {
+        beforeDeletion = consumer;
+
+        return this;
     }
 
     /** Records that the file with the given first sequence has a frame. Called on the writer thread. */
@@ -114,6 +124,7 @@ public final class Retention
             return null;
         }
 
+        beforeDeletion.accept(pendingDeletion);
         Files.deleteIfExists(pendingDeletion.path());
         Files.deleteIfExists(CycleName.summary(pendingDeletion.path()));
         Files.deleteIfExists(CycleName.clients(pendingDeletion.path()));

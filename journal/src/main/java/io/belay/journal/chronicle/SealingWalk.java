@@ -17,6 +17,7 @@ import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleMap;
 import io.belay.journal.cycle.StreamingBytes;
 import io.belay.journal.cycle.WriteCache;
+import io.belay.journal.cycle.internal.ReusedFile;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.wire.Entry;
@@ -41,6 +42,7 @@ final class SealingWalk implements AutoCloseable
     /** Length of the growing file when the walk last reached its end. */
     private int exhaustedLength;
     private int yieldedOffset;
+    private boolean isReusable;
 
     private SealingWalk(final CycleFile file, final WriteCache.CachedFile cached, final Markets markets)
     {
@@ -115,10 +117,31 @@ final class SealingWalk implements AutoCloseable
                     " or the end-of-file marker should be, although the whole file was fsynced. " + CorruptionAdvice.RESTORE);
             }
 
+            isReusable = isReusable && !mayEmbedRecord();
             onEntry();
         }
 
         return false;
+    }
+
+    /** Sets whether the records are searched for bytes that would make reusing the file unsafe. Call this before any step. */
+    void checkForReuse(final boolean isWanted)
+    {
+        isReusable = isWanted;
+    }
+
+    /** Returns whether all records so far were searched, without a match. */
+    boolean isReusable()
+    {
+        return isReusable;
+    }
+
+    private boolean mayEmbedRecord()
+    {
+        final int base = file.bytes().base();
+
+        return ReusedFile.mayEmbedRecord(
+            file.buffer(), cursor.offset() + Integer.BYTES - base, cursor.nextOffset() - base, file.length());
     }
 
     private void onEntry()

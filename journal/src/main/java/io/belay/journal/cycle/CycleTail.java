@@ -6,9 +6,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
+import io.belay.journal.cycle.internal.ReusedFile;
+
 /**
- * Measures the non-zero data after the last entry of a cycle file, whose unwritten space is zeros. Uses reads instead of a
- * mapping: accessing a mapped hole allocates memory, which fails on a full in-memory file system.
+ * Measures the data after the last entry of a cycle file, whose unwritten space is zeros unless it is a {@link ReusedFile}. Uses
+ * reads for the zeros: accessing a mapped hole allocates memory, which fails on a full in-memory file system.
  */
 public final class CycleTail
 {
@@ -32,7 +34,7 @@ public final class CycleTail
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
         {
             final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_LENGTH);
-            long end = channel.size();
+            long end = channel.size() - (ReusedFile.isMarked(channel) ? ReusedFile.MARK_LENGTH : 0);
             while (end > fromOffset)
             {
                 final long begin = Math.max(fromOffset, end - CHUNK_LENGTH);
@@ -48,6 +50,23 @@ public final class CycleTail
         }
 
         return 0;
+    }
+
+    /** Like {@link #bytesAfter}, but ignores the stale bytes of a reused file, whose records precede {@code nextSequence}. */
+    public static long newBytesAfter(final Path path, final long fromOffset, final long nextSequence) throws IOException
+    {
+        final long nonZeroBytes = bytesAfter(path, fromOffset);
+        if (0 == nonZeroBytes)
+        {
+            return 0;
+        }
+
+        try (MappedBytes file = MappedBytes.open(path))
+        {
+            return file.isReused() ?
+                ReusedFile.tailBytes(file.buffer(), (int)fromOffset, (int)(fromOffset + nonZeroBytes), nextSequence) :
+                nonZeroBytes;
+        }
     }
 
     /** Returns the index of the last non-zero byte, or -1. Most chunks are all zeros, which a bulk comparison detects faster. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 import io.belay.journal.Sha256;
+import io.belay.journal.cycle.internal.ReusedFile;
 import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -31,12 +32,14 @@ public final class MappedBytes implements CycleBytes
     private final RandomAccessFile file;
     private final MappedByteBuffer map;
     private final UnsafeBuffer buffer;
+    private final boolean isReused;
 
-    private MappedBytes(final Path path, final RandomAccessFile file, final MappedByteBuffer map)
+    private MappedBytes(final Path path, final RandomAccessFile file, final MappedByteBuffer map, final boolean isReused)
     {
         this.path = path;
         this.file = file;
         this.map = map;
+        this.isReused = isReused;
         this.buffer = new UnsafeBuffer(map);
     }
 
@@ -49,10 +52,11 @@ public final class MappedBytes implements CycleBytes
     {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ))
         {
+            final boolean isReused = ReusedFile.isMarked(channel);
             final long size = Math.min(channel.size(), Integer.MAX_VALUE);
             final MappedByteBuffer map = channel.map(FileChannel.MapMode.READ_ONLY, 0, size);
 
-            return new MappedBytes(path, openForLength(path), map);
+            return new MappedBytes(path, openForLength(path), map, isReused);
         }
     }
 
@@ -70,6 +74,12 @@ public final class MappedBytes implements CycleBytes
             missing.initCause(ex);
             throw missing;
         }
+    }
+
+    /** Returns whether this is a {@link ReusedFile}. */
+    public boolean isReused()
+    {
+        return isReused;
     }
 
     @Override

@@ -82,6 +82,24 @@ public interface Disk
         return false;
     }
 
+    /** Returns whether a directory's file system is known to overwrite blocks in place, and to support {@link #isUnshared}. */
+    default boolean overwritesInPlace(final Path directory)
+    {
+        return false;
+    }
+
+    /** Returns whether a file has a single name, and no process has it open or mapped. Returns false if that is unknown. */
+    default boolean isUnshared(final Path file) throws IOException
+    {
+        return false;
+    }
+
+    /** Returns a running total of the bytes that all processes have written to a directory's device, or 0 if there is none. */
+    default long deviceWrittenBytes(final Path directory)
+    {
+        return 0;
+    }
+
     /** Returns the direct I/O block size of a file in bytes, or 0 if direct I/O is unavailable. See {@link WriteThroughFile}. */
     int directBytes(Path file);
 

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,6 +22,8 @@ public final class KernelDisk implements Disk
 
     private final Fallocate fallocate =
         new Fallocate(List.of("fallocate"), ALLOCATE_TIMEOUT_MS, (warning) -> System.err.println("belay: WARNING " + warning));
+    private WriteLease lease;
+    private boolean isLeaseUnsupported;
 
     @Override
     public void fsyncRange(final Path file, final MappedByteBuffer map, final int offset, final int length)
@@ -74,6 +77,48 @@ public final class KernelDisk implements Disk
     public boolean allocate(final Path file, final long length)
     {
         return fallocate.allocate(file, length);
+    }
+
+    /** Copy-on-write and in-memory file systems gain nothing. On stacked and network ones, a lease may overlook a reader. */
+    @Override
+    public boolean overwritesInPlace(final Path directory)
+    {
+        try
+        {
+            return List.of("ext4", "xfs").contains(Files.getFileStore(directory).type());
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    @Override
+    public synchronized boolean isUnshared(final Path file) throws IOException
+    {
+        if (null == lease && !isLeaseUnsupported)
+        {
+            try
+            {
+                // Not the file's own directory, in which recovery expects no subdirectory.
+                lease = new WriteLease(file.toAbsolutePath().resolveSibling("..").normalize());
+            }
+            catch (final IOException | LinkageError ex)
+            {
+                isLeaseUnsupported = true;
+                System.err.println("belay: WARNING retired journal files are deleted instead of reused, which lowers the " +
+                    "peak throughput: " + ex);
+            }
+        }
+
+        // In this order, a reader cannot escape both checks by opening another name and then deleting it.
+        return null != lease && 1 == (Integer)Files.getAttribute(file, "unix:nlink") && lease.isAvailable(file);
+    }
+
+    @Override
+    public long deviceWrittenBytes(final Path directory)
+    {
+        return BlockDevice.writtenBytes(directory);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.cycle.Envelope;
+import io.belay.journal.cycle.internal.ReusedFile;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
@@ -123,12 +124,15 @@ final class IntactRecords implements AutoCloseable
 
     private void search(final long journalId, final Cycle cycle, final long lastSequence) throws IOException
     {
+        final boolean isReused = file.length() >= ReusedFile.MARK_LENGTH &&
+            ReusedFile.mark().equals(file.bytes(file.length() - ReusedFile.MARK_LENGTH, ReusedFile.MARK_LENGTH));
         Run run = null;
         long offset = 0;
         while (offset + MESSAGE_OFFSET <= file.length() &&
             (null == run || run.firstSequence > cycle.firstSequence() || run.nextSequence <= lastSequence))
         {
-            final int length = declaredLength(offset);
+            // The length of a stale record may extend over new ones.
+            final int length = isReused && isStale(offset, cycle) ? 0 : declaredLength(offset);
             final int count = 0 == length ? 0 : verify(offset, length);
             final long sequence = 0 == count ? 0 : Envelope.sequence(file.buffer(), envelope);
             if (count > 0 && CycleHeaderDecoder.TEMPLATE_ID == templateId())
@@ -166,6 +170,13 @@ final class IntactRecords implements AutoCloseable
         add(run);
         lastSequences = runs.stream().mapToLong((kept) -> kept.nextSequence - 1).toArray();
         syncedSequence = runs.stream().mapToLong((kept) -> kept.syncedSequence).max().orElse(0);
+    }
+
+    private boolean isStale(final long offset, final Cycle cycle) throws IOException
+    {
+        final int index = file.load(offset, MESSAGE_OFFSET);
+
+        return Envelope.sequence(file.buffer(), index + WORD) < cycle.firstSequence() - 1;
     }
 
     private void add(final Run run)

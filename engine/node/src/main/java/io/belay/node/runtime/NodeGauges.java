@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import io.aeron.Counter;
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.Journal;
+import io.belay.journal.internal.JournalPool;
 import io.belay.journal.internal.Scrubber;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeCounters.NodeField;
@@ -150,6 +151,16 @@ public final class NodeGauges implements AutoCloseable
     {
         set(NodeField.BLOCKED_TASKS, problems.isEmpty() ? 0 : problems.stream().filter(TaskProblem::isBlocked).count());
         set(NodeField.JOURNAL_EXPIRED_BYTES, expiredBytes);
+    }
+
+    /** Called on the journal agent's thread. */
+    void pool(final JournalPool pool)
+    {
+        set(NodeField.FILES_REUSED, pool.reusedCount());
+        set(NodeField.FILES_FROM_POOL, pool.fromPoolCount());
+        set(NodeField.FILES_ZERO_FILLED, pool.zeroFilledCount());
+        set(NodeField.FILES_ALLOCATED, pool.allocatedCount());
+        set(NodeField.POOL_FILES, pool.size());
     }
 
     /** Called on the scrubber's thread. */

@@ -24,6 +24,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.internal.JournalPool;
 import io.belay.journal.internal.NewestSnapshotFile;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.journal.internal.access.JournalParts;
@@ -316,6 +317,9 @@ public final class NodeWiring implements AutoCloseable
     private void wireTasks(final NodeGauges gauges, final NodeEventLog eventLog)
     {
         final TaskFile file = new TaskFile(aeronStreams.directoryName(), config.self().name(), instance);
+        JournalPool.enable(journal, config.poolFiles());
+        final JournalPool pool = new JournalPool(journal);
+        journalGauges.add(() -> gauges.pool(pool));
         tasks = new TaskMonitor(nanoClock, (problems) ->
         {
             file.publish(problems);

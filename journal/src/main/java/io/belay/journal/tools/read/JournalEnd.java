@@ -86,7 +86,7 @@ public record JournalEnd(Finding finding, long tailBytes)
         for (final Path path : files.paths())
         {
             final int order = path.getFileName().compareTo(problem.file().getFileName());
-            bytes += order < 0 ? 0 : CycleTail.bytesAfter(path, 0 == order ? problem.offset() : 0);
+            bytes += order < 0 ? 0 : CycleTail.newBytesAfter(path, 0 == order ? problem.offset() : 0, problem.sequence());
         }
 
         return bytes;

@@ -1,0 +1,51 @@
+package io.belay.journal.internal;
+
+import io.belay.journal.ChronicleJournal;
+import io.belay.journal.chronicle.internal.FileOrigin;
+import io.belay.journal.chronicle.internal.FilePool;
+import io.belay.journal.internal.access.JournalParts;
+
+/** A node's view of its journal's {@link FilePool}. The counts are of files started since the journal was opened. Thread-safe. */
+public final class JournalPool
+{
+    public static final int FILES_MAX = FilePool.FILES_MAX;
+
+    private final FilePool pool;
+
+    public JournalPool(final ChronicleJournal journal)
+    {
+        pool = JournalParts.get(journal, FilePool.class);
+    }
+
+    /** Lets a journal reuse retired files and keep zero-filled ones, unless {@code filesMax} is 0 or its disk does not suit. */
+    public static void enable(final ChronicleJournal journal, final int filesMax)
+    {
+        new JournalPool(journal).pool.enable(journal.directBytes() > 0 ? filesMax : 0);
+    }
+
+    public long reusedCount()
+    {
+        return pool.startedCount(FileOrigin.REUSED);
+    }
+
+    public long fromPoolCount()
+    {
+        return pool.startedCount(FileOrigin.POOL);
+    }
+
+    public long zeroFilledCount()
+    {
+        return pool.startedCount(FileOrigin.ZERO_FILLED);
+    }
+
+    public long allocatedCount()
+    {
+        return pool.startedCount(FileOrigin.ALLOCATED);
+    }
+
+    /** Returns the number of zero-filled files that are waiting in the pool. */
+    public int size()
+    {
+        return pool.zeroedCount();
+    }
+}
