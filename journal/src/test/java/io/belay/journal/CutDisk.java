@@ -97,15 +97,15 @@ public final class CutDisk
         }
     }
 
-    /** Appends a frame whose payload is a valid record, which claims that all entries before a sequence are fsynced. */
+    /** Appends a frame whose payload ends with a valid record, which claims that all entries before a sequence are fsynced. */
     public void appendImitation(final Journal journal, final long sequence)
     {
         final Frames inner = new Frames();
         final Crc32c crc = new Crc32c();
         final int innerLength = inner.frame(sequence, 0);
-        final int length = frames.frame(journal.appendedSequence() + 1, RECORD_OVERHEAD);
-        frames.buffer().putInt(Entry.FRAME_BYTES_OFFSET, Envelope.alignedLength(innerLength));
-        final int envelope = Entry.FRAME_BYTES_OFFSET + Integer.BYTES;
+        final int length = frames.frame(journal.appendedSequence() + 1, 14 * SECTOR);
+        frames.buffer().putInt(length - RECORD_OVERHEAD, Envelope.alignedLength(innerLength));
+        final int envelope = length - RECORD_OVERHEAD + Integer.BYTES;
         Envelope.encode(frames.buffer(), envelope, sequence, sequence - 1, inner.buffer(), 0, innerLength, crc);
         crc.seal(frames.buffer(), 0, length);
         journal.append(frames.buffer(), 0, length);

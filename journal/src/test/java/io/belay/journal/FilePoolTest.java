@@ -160,7 +160,6 @@ class FilePoolTest
         rig.open(PoolRig.config(directory));
         rig.open(PoolRig.config(directory));
         rig.idle(1);
-        rig.roll(1);
         assertPoolSize(PoolRig.FILES_MAX); // A slow writer does not need the pool.
 
         for (int i = 0; i < PoolRig.FILES_MAX + 2; i++)

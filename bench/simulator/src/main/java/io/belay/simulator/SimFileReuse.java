@@ -13,7 +13,7 @@ import io.belay.journal.JournalException;
 import io.belay.journal.internal.JournalPool;
 
 /**
- * Cuts the power while the production journal overwrites retired files. The first file has a payload that imitates a record, and
+ * Cuts the power while the production journal overwrites retired files. The first file has payloads that imitate records, and
  * records start at sector boundaries, so that a torn write exposes complete stale ones.
  */
 final class SimFileReuse
@@ -21,6 +21,7 @@ final class SimFileReuse
     private static final int CYCLE_BYTES = 512 << 10;
     private static final int RECORDS_PER_WRITE = 100;
     private static final int WRITES_MAX = 200;
+    private static final int IMITATIONS = 36;
     private static final int CUTS = 24;
 
     private final SimRandom random;
@@ -61,8 +62,11 @@ final class SimFileReuse
         try (ChronicleJournal journal = disk.open(configIn(home), () -> 0))
         {
             final JournalPool pool = CutDisk.enablePool(journal, 1);
-            disk.appendSectors(journal, 4 * RECORDS_PER_WRITE);
-            disk.appendImitation(journal, Integer.MAX_VALUE);
+            for (int i = 0; i < IMITATIONS; i++)
+            {
+                disk.appendImitation(journal, Integer.MAX_VALUE);
+            }
+
             journal.sync();
             disk.beforeFsync(() ->
             {

@@ -255,6 +255,7 @@ public final class NodeWiring implements AutoCloseable
     {
         connect();
         wireTasks(gauges, eventLog);
+        wirePool(gauges);
         ownerGauges.add(() ->
         {
             ownerSecond.update();
@@ -314,12 +315,16 @@ public final class NodeWiring implements AutoCloseable
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
     }
 
-    private void wireTasks(final NodeGauges gauges, final NodeEventLog eventLog)
+    private void wirePool(final NodeGauges gauges)
     {
-        final TaskFile file = new TaskFile(aeronStreams.directoryName(), config.self().name(), instance);
         JournalPool.enable(journal, config.poolFiles());
         final JournalPool pool = new JournalPool(journal);
         journalGauges.add(() -> gauges.pool(pool));
+    }
+
+    private void wireTasks(final NodeGauges gauges, final NodeEventLog eventLog)
+    {
+        final TaskFile file = new TaskFile(aeronStreams.directoryName(), config.self().name(), instance);
         tasks = new TaskMonitor(nanoClock, (problems) ->
         {
             file.publish(problems);
