@@ -58,6 +58,7 @@ import io.belay.support.internal.JdkAccess;
  * queue/            the files of the current or most recent run
  *     20261121-101500B.cq4
  *     next.filling, next.ready    the next file, during and after preallocation
+ *     pool.*, *.retired           files without entries that a node keeps for later cycles
  *     metadata.cq4t               Chronicle Queue's metadata, written in the mode QUEUE; Belay never reads it
  * </pre>
  */

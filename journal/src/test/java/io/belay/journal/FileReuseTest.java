@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.internal.JournalPool;
@@ -249,13 +250,9 @@ class FileReuseTest
             try (ChronicleJournal journal = disk.open(live, () -> 0))
             {
                 final JournalPool pool = CutDisk.enablePool(journal, 1);
+                disk.beforeFsync(() -> checkCut(disk, live, journal, random.nextLong()));
                 for (int i = 0; i < 200 && pool.reusedCount() < 3; i++)
                 {
-                    if (journal.firstSequence() > 1)
-                    {
-                        disk.beforeFsync(() -> checkCut(disk, live, journal, random.nextLong()));
-                    }
-
                     disk.appendSectors(journal, 1 + random.nextInt(200));
                     Journals.append(journal, rig.frames, random.nextInt(5), random.nextInt(5000));
                     journal.sync();
@@ -267,11 +264,17 @@ class FileReuseTest
         }
     }
 
-    private void checkCut(final CutDisk disk, final JournalConfig live, final Journal journal, final long seed)
+    private void checkCut(final CutDisk disk, final JournalConfig live, final ChronicleJournal journal, final long seed)
     {
         final JournalConfig image = configIn("image");
         try (PoolRig recovered = new PoolRig())
         {
+            keepInodes(live.directory());
+            if (1 == journal.firstSequence())
+            {
+                return;
+            }
+
             disk.cut(live.directory(), image.directory(), seed);
             assertEquals(0, Verification.of(image.directory()).exitCode());
             recovered.open(image);
@@ -284,6 +287,22 @@ class FileReuseTest
         }
 
         IoUtil.delete(image.directory().toFile(), false);
+    }
+
+    /** The disk's model identifies files by their inode numbers, which ext4 would otherwise assign again at once. */
+    private void keepInodes(final Path journal) throws IOException
+    {
+        try (Stream<Path> paths = Files.walk(journal))
+        {
+            for (final Path file : paths.filter(Files::isRegularFile).toList())
+            {
+                final Path link = directory.resolve("inode-" + Files.getAttribute(file, "unix:ino"));
+                if (Files.notExists(link))
+                {
+                    Files.createLink(link, file);
+                }
+            }
+        }
     }
 
     private void assertOnlyFirstFileIsNotReused(final int rollsSoFar)
