@@ -64,7 +64,7 @@ public final class CyclePreparer implements AutoCloseable
     private int fsyncedBytes;
     private boolean isAllocated;
     private final IoRetry ioRetry;
-    private FilePool pool; // Null if every file is created anew.
+    private FilePool pool; // Null if there is no pool.
     private FileOrigin origin;
     private volatile boolean ready;
 

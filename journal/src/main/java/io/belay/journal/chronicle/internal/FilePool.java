@@ -5,10 +5,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -53,7 +55,7 @@ public final class FilePool
     private final long freeBytesMin;
     /** The digests of the sealed files that may be reused. A repair that changes a file changes its digest. */
     private final Set<Sha256> reusable = new HashSet<>();
-    private final AtomicLongArray startedCounts = new AtomicLongArray(FileOrigin.values().length);
+    private final Map<FileOrigin, AtomicLong> startedCounts = new EnumMap<>(FileOrigin.class);
     private int filesMax;
     private long trimNs;
     private volatile long fillFromNs;
@@ -77,6 +79,10 @@ public final class FilePool
         trimNs = clock.nanoTime();
         fillFromNs = trimNs + FILL_DELAY_NS;
         fileStartNs = trimNs - zeroFillNs;
+        for (final FileOrigin origin : FileOrigin.values())
+        {
+            startedCounts.put(origin, new AtomicLong());
+        }
     }
 
     /** Keeps the usable files of an earlier process and deletes the others. Call this before recovery, which needs space. */
@@ -161,7 +167,7 @@ public final class FilePool
     public void onFileStarted(final FileOrigin origin)
     {
         final long nowNs = clock.nanoTime();
-        startedCounts.incrementAndGet(origin.ordinal());
+        startedCounts.get(origin).incrementAndGet();
         isWriterFast = FileOrigin.ZERO_FILLED != origin && nowNs - fileStartNs < zeroFillNs;
         fileStartNs = nowNs;
         if (FileOrigin.ALLOCATED == origin || FileOrigin.POOL == origin)
@@ -260,7 +266,7 @@ public final class FilePool
     /** Returns how many files of an origin the writer has started. */
     public long startedCount(final FileOrigin origin)
     {
-        return startedCounts.get(origin.ordinal());
+        return startedCounts.get(origin).get();
     }
 
     /** Returns the number of complete zero-filled files. */
