@@ -1,6 +1,8 @@
 package io.belay.simulator;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
@@ -15,6 +17,7 @@ final class SimFailover
     /** A running owner must first detect the stall, and the coordinators may have to be asked twice. */
     private static final long BOUND_NS = SimNode.DISK_TIMEOUT_NS + 6 * SimWorld.FAILOVER_NS;
     private static final long HANG_NS = 10 * BOUND_NS;
+    private static final int JOIN_BEATS = 5;
 
     private final SimWorld world;
 
@@ -48,10 +51,18 @@ final class SimFailover
             orphans.forEach((market) -> world.clients().get(world.clients().size() - 1).append(market.marketId()));
         }
 
-        world.passChecked(BOUND_NS);
+        final Set<MarketDefinition> failedOver = new HashSet<>();
+        for (long passedNs = 0; passedNs < BOUND_NS; passedNs += SimNode.HEARTBEAT_NS)
+        {
+            world.passChecked(SimNode.HEARTBEAT_NS);
+            orphans.stream().filter((market) -> isLiveElsewhere(lost, market)).forEach(failedOver::add);
+        }
 
+        // A spare replaces the lost node at about this time, and the market is not live while it joins.
+        world.passUntil(world.mix().replacesStandbys() ? JOIN_BEATS : 0,
+            () -> failedOver.stream().allMatch((market) -> isLiveElsewhere(lost, market)));
         orphans.forEach((market) -> Property.GOES_ON.check(
-            world.nodes().stream().anyMatch((node) -> node != lost && isLive(node, market)),
+            failedOver.contains(market) && isLiveElsewhere(lost, market),
             () -> market.name() + " did not fail over from " + lost + " after: " + way.describe()));
         lost.wake();
         lost.disk.journal().room(true);
@@ -65,6 +76,11 @@ final class SimFailover
     private boolean mayFailOver(final OwnerView owner, final MarketDefinition market)
     {
         return OwnerState.LIVE == owner.state() && 2 == owner.w() && (world.mix().isArbitrated() || !market.degrades());
+    }
+
+    private boolean isLiveElsewhere(final SimNode lost, final MarketDefinition market)
+    {
+        return world.nodes().stream().anyMatch((node) -> node != lost && isLive(node, market));
     }
 
     private static boolean isLive(final SimNode node, final MarketDefinition market)
