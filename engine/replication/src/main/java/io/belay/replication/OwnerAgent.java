@@ -299,6 +299,15 @@ public final class OwnerAgent implements Agent
         pollsRequests = isEnabled;
     }
 
+    /**
+     * Sets whether a client's appends of consecutive duty cycles are collected into one batch. The last batch is admitted only by
+     * a duty cycle in which this is disabled.
+     */
+    public void collectsAppends(final boolean isEnabled)
+    {
+        clients.keepCollecting(isEnabled);
+    }
+
     /** Returns the number of appends that await their outcome. */
     public int inFlightCount()
     {

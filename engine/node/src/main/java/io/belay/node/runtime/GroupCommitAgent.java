@@ -15,11 +15,16 @@ import org.agrona.concurrent.NanoClock;
  * previous one, this agent therefore yields briefly after each append, so that such clients can run. Otherwise a batch would
  * split into two that alternate. If waiting does not help, because appends arrive independently of outcomes, the next batches are
  * sent without waiting. A single append is also sent immediately.
+ * <p>
+ * The owner admits the appends only at the end, so that those of one client become one message. Of several messages, the standby
+ * would often fsync the first ones before the last has arrived.
  */
 final class GroupCommitAgent extends ForwardingAgent
 {
     /** How long to wait for another append while the batch is smaller than the previous one. */
     static final long REFILL_NS = 100_000;
+    /** With more appends in flight, none waits: the next batch is processed while the I/O thread writes the previous one. */
+    static final int PENDING_MAX = 1024;
 
     private final Agent owner;
     private final AppendSource source;
@@ -44,6 +49,9 @@ final class GroupCommitAgent extends ForwardingAgent
 
         /** Returns the number of fsyncs that the owner's thread has performed. */
         long syncCount();
+
+        /** Sets whether polled appends stay queued in the owner, instead of being admitted in the same duty cycle. */
+        void setCollecting(boolean shouldCollect);
 
         /** Pauses or resumes the polling of appends. Called in every duty cycle while polling is paused. */
         void setPaused(boolean shouldPause);
@@ -74,13 +82,25 @@ final class GroupCommitAgent extends ForwardingAgent
     {
         if (isPaused)
         {
-            updatePause(source.pendingCount() > 0 && hasTimeLeft());
+            updatePause(source.pendingCount() > 0 && !isBacklog() && hasTimeLeft());
         }
 
+        source.setCollecting(shouldCollect());
         final int work = owner.doWork();
         final long first = newlyPolledCount();
 
         return 0 == first ? work : work + fill(first);
+    }
+
+    /** Single appends are spared the extra duty cycle. */
+    private boolean shouldCollect()
+    {
+        return lastBatch > 1;
+    }
+
+    private boolean isBacklog()
+    {
+        return source.pendingCount() > PENDING_MAX;
     }
 
     private boolean hasTimeLeft()
@@ -108,7 +128,8 @@ final class GroupCommitAgent extends ForwardingAgent
         final long firstNs = clock.nanoTime();
         long lastNs = firstNs;
         long waitedNs = 0;
-        while (more >= OwnerAgent.APPEND_LIMIT ||
+        while (isBacklog() ? more >= OwnerAgent.APPEND_LIMIT && batch < PENDING_MAX :
+            more >= OwnerAgent.APPEND_LIMIT ||
             (lastNs - firstNs < gatherNs && (more > 0 || (mayWait && batch < lastBatch && waitedNs < REFILL_NS))))
         {
             if (0 == more)
@@ -127,16 +148,22 @@ final class GroupCommitAgent extends ForwardingAgent
             }
         }
 
-        if (mayWait)
+        if (mayWait && !isBacklog())
         {
             backoff.onWaitEnded(batch >= lastBatch, waitedNs);
+        }
+
+        updatePause(true);
+        if (shouldCollect())
+        {
+            source.setCollecting(false);
+            work += owner.doWork();
         }
 
         lastBatch = batch;
         sinceNs = clock.nanoTime();
         lastSyncCount = source.syncCount();
         isSynced = false;
-        updatePause(true);
 
         return work;
     }

@@ -33,6 +33,12 @@ record OwnerAppendSource(OwnerAgent owner, Sleeper sleeper, LongSupplier localFs
     }
 
     @Override
+    public void setCollecting(final boolean shouldCollect)
+    {
+        owner.collectsAppends(shouldCollect);
+    }
+
+    @Override
     public void setPaused(final boolean shouldPause)
     {
         owner.pollsRequests(!shouldPause);

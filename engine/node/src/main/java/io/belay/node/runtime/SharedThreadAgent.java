@@ -15,9 +15,10 @@ import org.agrona.concurrent.CompositeAgent;
 final class SharedThreadAgent implements Agent
 {
     /**
-     * The maximum number of owner duty cycles per fsync. Another cycle runs only if the last one polled a full batch of appends.
+     * The owner gets another duty cycle before the fsync only if the last one polled a full batch of appends, and fewer than this
+     * many were polled in total.
      */
-    private static final int OWNER_CYCLES_MAX = 8;
+    private static final int APPENDS_PER_FSYNC = 8 * OwnerAgent.APPEND_LIMIT;
 
     private final Agent owner;
     private final LongSupplier polledCount;
@@ -101,7 +102,7 @@ final class SharedThreadAgent implements Agent
     {
         int work = network.receive() ? 1 : 0;
         long polled = OwnerAgent.APPEND_LIMIT;
-        for (int i = 0; i < OWNER_CYCLES_MAX && polled >= OwnerAgent.APPEND_LIMIT; i++)
+        for (long total = 0; total < APPENDS_PER_FSYNC && polled >= OwnerAgent.APPEND_LIMIT; total += polled)
         {
             final long before = polledCount.getAsLong();
             work += owner.doWork();

@@ -16,6 +16,9 @@ class GroupCommitAgentTest
     private int refills;
     private long taken;
     private int awaited;
+    private int collected;
+    private int admissions;
+    private boolean isCollecting;
     private boolean isGathering;
     private long nowNs;
     private int yields;
@@ -30,7 +33,13 @@ class GroupCommitAgentTest
         {
             final int count = isGathering ? 0 : Math.min(arrived, 100);
             taken += count;
-            awaited += count;
+            collected += count;
+            if (!isCollecting && collected > 0)
+            {
+                admissions++;
+                awaited += collected;
+                collected = 0;
+            }
             arrived -= count;
             nowNs += cycleNs;
             arrived += cycleNs > 0 && !isGathering && taken < 100 ? 1 : 0;
@@ -71,6 +80,12 @@ class GroupCommitAgentTest
         }
 
         @Override
+        public void setCollecting(final boolean shouldCollect)
+        {
+            isCollecting = shouldCollect;
+        }
+
+        @Override
         public void setPaused(final boolean isToGather)
         {
             isGathering = isToGather;
@@ -102,6 +117,30 @@ class GroupCommitAgentTest
         awaited = 0;
         assertEquals(250, work(0));
         assertTrue(isGathering);
+    }
+
+    @Test
+    void shouldAdmitTheAppendsOfSeveralPollsTogether() throws Exception
+    {
+        work(2);
+        awaited = 0;
+        admissions = 0;
+        work(250);
+
+        assertEquals(250, awaited);
+        assertEquals(1, admissions);
+    }
+
+    @Test
+    void shouldNeitherWaitNorPauseUnderABacklog() throws Exception
+    {
+        work(GroupCommitAgent.PENDING_MAX);
+        assertEquals(0, work(5));
+        awaited++;
+
+        assertEquals(5, work(0));
+        assertEquals(5, work(5));
+        assertEquals(0, yields);
     }
 
     @Test

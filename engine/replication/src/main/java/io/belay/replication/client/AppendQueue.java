@@ -13,7 +13,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Collects one client's appends in arrival order, so that consecutive appends can be admitted as one run. The owner drains the
- * queue after each poll; appends remain only while the WAL stream is back pressured.
+ * queue after each poll or group commit; appends remain only while the WAL stream is back pressured.
  */
 final class AppendQueue
 {

@@ -55,8 +55,10 @@ final class AppendQueues
     /**
      * Drains every queue as far as possible, starting with the one that has waited longest. Returns the work done since the
      * previous call.
+     *
+     * @param keepsCollecting whether to leave out the queue that is collecting, because more appends are expected.
      */
-    int drainAll()
+    int drainAll(final boolean keepsCollecting)
     {
         int index = 0;
         while (index < blocked.size())
@@ -65,7 +67,11 @@ final class AppendQueues
             index += releaseIfEmpty(index) ? 0 : 1;
         }
 
-        drainCollected();
+        if (!keepsCollecting)
+        {
+            drainCollected();
+        }
+
         final int done = work;
         work = 0;
 

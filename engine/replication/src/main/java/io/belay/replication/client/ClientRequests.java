@@ -20,6 +20,7 @@ public final class ClientRequests
     private final Consumer<String> onInvalidRequest;
     private final Long2ObjectHashMap<ClientMarket> markets = new Long2ObjectHashMap<>();
     private final AppendQueues queues = new AppendQueues(this::drain);
+    private boolean keepsCollecting;
 
     public ClientRequests(final OwnerNode node, final ClientSessions sessions, final Consumer<String> onInvalidRequest)
     {
@@ -150,10 +151,16 @@ public final class ClientRequests
         return queues.flush(sourceId);
     }
 
+    /** Sets whether {@link #admitQueued} leaves the newest appends queued, so that the next poll can extend their batch. */
+    public void keepCollecting(final boolean isEnabled)
+    {
+        keepsCollecting = isEnabled;
+    }
+
     /** Admits all queued appends that need not wait, and returns the amount of work done. */
     public int admitQueued()
     {
-        return queues.drainAll();
+        return queues.drainAll(keepsCollecting);
     }
 
     private int drain(final AppendQueue queue)
