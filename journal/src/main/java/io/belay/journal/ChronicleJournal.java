@@ -141,7 +141,7 @@ public final class ChronicleJournal implements Journal
             listener,
             clock.wall(),
             (ex) -> fail("housekeeping", ex));
-        background = new IoThreadSync(this, writer, clock.monotonic());
+        background = new IoThreadSync(this, writer, trimmer, clock.monotonic());
         parts = List.of(background, config, catalog, sealer, opener.pool(), disk);
     }
 

@@ -65,7 +65,12 @@ final class EpochTrimmer
         return positions;
     }
 
-    /** Called by the writer at each fsync. Trims at most one market, so that appends are not delayed. */
+    boolean hasProposal()
+    {
+        return !proposed.isEmpty();
+    }
+
+    /** Called by the writer at each blocking fsync. Trims at most one market, so that appends are not delayed. */
     void confirmNext(final Markets written)
     {
         final Trim trim = proposed.poll();

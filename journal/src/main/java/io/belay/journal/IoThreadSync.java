@@ -20,6 +20,7 @@ final class IoThreadSync implements BackgroundSync
 
     private final ChronicleJournal journal;
     private final CycleWriter writer;
+    private final EpochTrimmer trimmer;
     private final NanoClock clock;
     private final int headerBytes;
     private boolean isRunning;
@@ -27,10 +28,11 @@ final class IoThreadSync implements BackgroundSync
     private int submittedBytes;
     private long startNs;
 
-    IoThreadSync(final ChronicleJournal journal, final CycleWriter writer, final NanoClock clock)
+    IoThreadSync(final ChronicleJournal journal, final CycleWriter writer, final EpochTrimmer trimmer, final NanoClock clock)
     {
         this.journal = journal;
         this.writer = writer;
+        this.trimmer = trimmer;
         this.clock = clock;
         headerBytes = writer.writtenBytes();
     }
@@ -49,7 +51,7 @@ final class IoThreadSync implements BackgroundSync
         final long entries = journal.appendedSequence() - journal.durableSequence();
         final int bytes = writer.writtenBytes() - Math.max(headerBytes, journal.durableBytes());
         final boolean isBacklog = entries >= BACKLOG_ENTRIES || (entries > 1 && bytes >= BACKLOG_BYTES);
-        if (!isBacklog || null != journal.failure())
+        if (!isBacklog || trimmer.hasProposal() || null != journal.failure())
         {
             return false;
         }

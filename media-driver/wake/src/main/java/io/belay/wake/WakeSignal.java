@@ -74,6 +74,10 @@ final class WakeSignal implements AutoCloseable
     void deregisterClosed() throws IOException
     {
         selector.selectNow(readyHandler);
+        if (isSignalledLocally)
+        {
+            selector.wakeup(); // The selection has consumed the pending one.
+        }
     }
 
     /** Blocks until a signal or a datagram arrives, or the timeout expires. Returns false on timeout. */
