@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
+import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.RunDirectories;
 import io.belay.bench.process.RunException;
@@ -46,6 +47,9 @@ public final class FanoutCommand extends GoalBenchmark
             "--duration do not apply.")
     private boolean isCatchUpOnly;
 
+    @Option(names = "--latency", description = "Measures only the time from commit to a single reader.")
+    private boolean isLatencyOnly;
+
     @Option(names = "--unbatched",
         description = "Writes the frames for the catch-up with a client that does not set batchAppends, so that each is " +
             "stored separately.")
@@ -55,12 +59,17 @@ public final class FanoutCommand extends GoalBenchmark
     protected int measure(final Findings found) throws RunException, IOException, InterruptedException
     {
         Comparison.requirePositive(rounds, warmup, duration);
-        found.announce((isCatchUpOnly ? 0 : rounds * roundSeconds(found)) + CatchUpRounds.seconds(rounds));
+        if (isLatencyOnly && isCatchUpOnly)
+        {
+            throw new LoadException("--latency cannot be combined with --catch-up; omit both to measure everything");
+        }
+
+        found.announce((isCatchUpOnly ? 0 : rounds * roundSeconds(found)) + (isLatencyOnly ? 0 : CatchUpRounds.seconds(rounds)));
         RunDirectories.requireEmpty(found.directory());
         final Comparison comparison = new Comparison(found);
         for (int round = 1; round <= rounds && !isCatchUpOnly; round++)
         {
-            final FanoutRound belay = new FanoutRound(found, round, warmup.ns(), duration.ns());
+            final FanoutRound belay = new FanoutRound(found, round, warmup.ns(), duration.ns(), isLatencyOnly);
             final List<Contender> others = new ArrayList<>(List.of(echo(), waiting(FanoutGoals.ARCHIVE, belay.single())));
             Collections.rotate(others, round);
             comparison.run(others.subList(0, 1), round, round);
@@ -69,6 +78,13 @@ public final class FanoutCommand extends GoalBenchmark
         }
 
         final List<String> lines = isUnbatched ? List.of("belay.journal.batches=NEVER") : List.of();
+        if (isLatencyOnly)
+        {
+            found.revise(FloorSum::added);
+
+            return conclude(found, rounds, FanoutGoals.latencyRows(found.results()));
+        }
+
         comparison.attempt(1,
             () -> new CatchUpRounds(found, comparison, system.settings("wait", 1).with(lines), !isUnbatched).run(rounds));
         found.revise(FloorSum::added);
@@ -79,7 +95,7 @@ public final class FanoutCommand extends GoalBenchmark
 
     private double roundSeconds(final Findings found)
     {
-        final FanoutRound belay = new FanoutRound(found, 1, warmup.ns(), duration.ns());
+        final FanoutRound belay = new FanoutRound(found, 1, warmup.ns(), duration.ns(), isLatencyOnly);
 
         return belay.seconds() + 2 * Comparison.START_SECONDS + LoadPlan.seconds(echo().plans()) +
             LoadPlan.seconds(belay.single());

@@ -28,8 +28,9 @@ import io.belay.bench.system.BelaySystem;
  * @param round    the round number, starting at 1.
  * @param warmupNs warm-up time of each phase, since each phase starts a new load generator process.
  * @param windowNs duration of each measurement.
+ * @param isLatencyOnly whether only the time from commit to a single reader is measured.
  */
-record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
+record FanoutRound(Findings found, int round, long warmupNs, long windowNs, boolean isLatencyOnly)
 {
     static final int BYTES = 256;
 
@@ -87,15 +88,16 @@ record FanoutRound(Findings found, int round, long warmupNs, long windowNs)
 
     private List<Phase> phases()
     {
+        final Phase latency = new Phase(FanoutGoals.ONE_READER, 1, 0, single());
         final List<Phase> phases = new ArrayList<>(List.of(
             new Phase(FanoutGoals.NO_READERS, 0, 0, plans()),
             new Phase(FanoutGoals.SIXTEEN_READERS, 16, 1, plansWithReaders()),
             new Phase(FanoutGoals.FOUR_READERS, 4, 0, List.of(warmup(), closed())),
             new Phase(FanoutGoals.ONE_READER, 1, 0, plansWithReaders()),
-            new Phase(FanoutGoals.ONE_READER, 1, 0, single())));
+            latency));
         Collections.rotate(phases, round);
 
-        return phases;
+        return isLatencyOnly ? List.of(latency) : phases;
     }
 
     /** Estimates how long {@link #run} takes. */

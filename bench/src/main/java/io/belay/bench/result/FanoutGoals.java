@@ -49,8 +49,6 @@ public final class FanoutGoals
     /** Returns all rows in display order. The allocation row covers every allocation metric in the results. */
     public static List<Goal> rows(final Results results)
     {
-        final PerRound trips = results.loop(TRIP, true, Measurement::p50Ns);
-
         return List.of(
             results.ratio("p50 of acks at 5,000/s, with 16 readers and a stopped one", atMost(1.15, 1.05),
                 results.latencyRatio(SIXTEEN_READERS, NO_READERS, Measurement::p50Ns)),
@@ -58,11 +56,9 @@ public final class FanoutGoals
                 results.latencyRatio(SIXTEEN_READERS, NO_READERS, Measurement::p99Ns)),
             results.ratio("frames/s, 256 in flight, with 4 readers", atLeast(0.9, 0.97),
             results.rateRatio(FOUR_READERS, NO_READERS)),
-            results.ratio("p50 from commit to reader, one in flight, against one way over Aeron IPC", atMost(1.5, 1),
-                trips.dividedBy(results.loop(ECHO, true, (each) -> each.p50Ns() / 2.0))),
+            latencyAgainstIpc(results),
             againstReplay(results),
-            results.ratio("p50 from commit to reader, one in flight, against Aeron Archive", atMost(1, 0.7),
-                trips.dividedBy(results.figure(ARCHIVE_TRIP))),
+            latencyAgainstArchive(results),
             againstArchive(results),
             results.goal("bytes allocated per frame, the worst of reader, owner, journals", "B", Bounds.ZERO,
                 results.largest((name) -> name.startsWith(Goals.ALLOCATED_PREFIX)), Results.NOT_MEASURED));
@@ -72,6 +68,24 @@ public final class FanoutGoals
     public static List<Goal> catchUpRows(final Results results)
     {
         return List.of(againstReplay(results), againstArchive(results));
+    }
+
+    /** Returns only the rows about the time from commit to reader. */
+    public static List<Goal> latencyRows(final Results results)
+    {
+        return List.of(latencyAgainstIpc(results), latencyAgainstArchive(results));
+    }
+
+    private static Goal latencyAgainstIpc(final Results results)
+    {
+        return results.ratio("p50 from commit to reader, one in flight, against one way over Aeron IPC", atMost(1.5, 1),
+            results.loop(TRIP, true, Measurement::p50Ns).dividedBy(results.loop(ECHO, true, (each) -> each.p50Ns() / 2.0)));
+    }
+
+    private static Goal latencyAgainstArchive(final Results results)
+    {
+        return results.ratio("p50 from commit to reader, one in flight, against Aeron Archive", atMost(1, 0.7),
+            results.loop(TRIP, true, Measurement::p50Ns).dividedBy(results.figure(ARCHIVE_TRIP)));
     }
 
     private static Goal againstReplay(final Results results)
