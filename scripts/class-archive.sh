@@ -10,10 +10,13 @@ name_class_archive()
     CLASS_ARCHIVE=
     case "${JVM_OPTS:-} ${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
         *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *DumpLoadedClassList* | *-XX:AOT*) return 0 ;; # The user's choice.
+        *+UseZGC* | *-UseCompressed*) return 0 ;; # Only the JDK's own archive works with these.
     esac
 
+    # A version manager's shim does not identify a JVM.
+    JVM_PATH=$(readlink -f "$JAVA") && [ -r "${JVM_PATH%/*/*}/release" ] || return 0
     {
-        JVM_KEY=$(readlink -f "$JAVA" | cksum) &&
+        JVM_KEY=$(echo "$JVM_PATH" | cksum) &&
             FILES_KEY=$(LC_ALL=C stat -Lc '%n %i %s %.9Z' "$JAVA" "$1" "${1%/*}"/lib/*.jar "${1%/*}"/lib/bench/*.jar |
                 LC_ALL=C sort | cksum)
     } 2>/dev/null || return 0
@@ -42,7 +45,10 @@ create_class_archive()
         unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
         nice -n "${3:-0}" "$JAVA" -Xshare:dump -XX:+UseSerialGC -Xmx1g -XX:-UsePerfData -XX:+SuppressFatalErrorMessage \
             -XX:-CreateCoredumpOnCrash "-XX:ExtraSharedClassListFile=$2" "-XX:SharedArchiveFile=$CLASS_ARCHIVE.tmp" -cp "$1" ||
-            { rm -f "$CLASS_ARCHIVE.tmp" && : >"$CLASS_ARCHIVE.tmp"; }
+            case $? in
+                129 | 130 | 137 | 143) exit ;; # The JVM was killed, so the next attempt may succeed.
+                *) rm -f "$CLASS_ARCHIVE.tmp" && : >"$CLASS_ARCHIVE.tmp" ;;
+            esac
         : >"$CLASS_ARCHIVE.$(stat -c %s "$CLASS_ARCHIVE.tmp")"
         chmod 644 "$CLASS_ARCHIVE.tmp" && sync "$CLASS_ARCHIVE.tmp" && mv "$CLASS_ARCHIVE.tmp" "$CLASS_ARCHIVE"
     ) </dev/null >/dev/null 2>&1 9<"$1" || :

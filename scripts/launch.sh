@@ -126,7 +126,8 @@ launch()
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         redis) YOUNG=-Xmn64m ;; # The gateway allocates for each request.
-        metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" ;; # Monitoring only.
+        # Monitoring runs for long and should use little memory, to which the class data archive would add.
+        metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" CLASS_ARCHIVE= ;;
     esac
     case "${1:-} ${2:-}" in
         "files run") NICE="nice -n 10" ;; # The node has priority.

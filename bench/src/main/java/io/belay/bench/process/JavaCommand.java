@@ -131,13 +131,9 @@ public final class JavaCommand
      */
     public JavaCommand with(final List<String> extraFlags, final String otherClassPath)
     {
-        final List<String> all = new ArrayList<>(flags);
-        if (!(otherClassPath + File.pathSeparator).startsWith(classPath + File.pathSeparator))
-        {
-            // With an archive that does not match its class path, a JVM would not even use the JDK's own.
-            all.removeIf((flag) -> flag.startsWith("-XX:SharedArchiveFile=") || flag.equals("-XX:+VerifySharedSpaces"));
-        }
-
+        // With an archive that does not match its class path, a JVM would not even use the JDK's own.
+        final boolean isArchiveValid = (otherClassPath + File.pathSeparator).startsWith(classPath + File.pathSeparator);
+        final List<String> all = new ArrayList<>(isArchiveValid ? flags : withoutClassArchive().flags);
         all.addAll(extraFlags);
 
         return new JavaCommand(java, all, otherClassPath);
@@ -147,6 +143,13 @@ public final class JavaCommand
     public JavaCommand withFlags(final List<String> extraFlags)
     {
         return with(extraFlags, classPath);
+    }
+
+    /** Returns this command with only the JDK's own class data archive. */
+    public JavaCommand withoutClassArchive()
+    {
+        return new JavaCommand(java, flags.stream().filter((flag) ->
+            !flag.startsWith("-XX:SharedArchiveFile=") && !flag.equals("-XX:+VerifySharedSpaces")).toList(), classPath);
     }
 
     /** Returns this command with timeouts that tolerate {@link RunProcesses#pause}. */

@@ -116,7 +116,7 @@ public final class RunProcesses implements AutoCloseable
     public ChildProcess startMonitoring(final String name, final List<String> command) throws RunException
     {
         final List<String> commandLine = new ArrayList<>(MONITORING_PREFIX);
-        commandLine.addAll(java.withFlags(MONITORING_FLAGS).asChild(command));
+        commandLine.addAll(java.withoutClassArchive().withFlags(MONITORING_FLAGS).asChild(command));
 
         return startProcess(name, commandLine, ChildMain.READY, null);
     }
