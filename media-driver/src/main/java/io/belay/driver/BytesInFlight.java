@@ -24,7 +24,7 @@ final class BytesInFlight
     private static final long BURST_NS = 2_000_000;
     /** Without replies, one window is sent per timeout, until Aeron's flow control stops the stream. */
     private static final long TIMEOUT_NS_MIN = 200_000_000;
-    /** A link is fast once it has delivered a burst of this length at 250 Mbit/s, and until a loss or a longer round trip. */
+    /** A link is fast once it has delivered a burst of this length at 250 Mbit/s, and until there is a sign of congestion. */
     private static final long FAST_BURST_BYTES = 32 << 10;
     private static final long FAST_NS_PER_BYTE = 32;
     private static final long FAST_RTT_NS_MAX = 4_000_000;
@@ -193,7 +193,9 @@ final class BytesInFlight
         activityNs = nowNs;
         if (request >= roundEndRequest)
         {
+            final long windowBytes = window.bytes();
             window.onRoundEnd(sampleNs, deliveredBytes - roundStartBytes, nowNs);
+            isLinkFast &= window.bytes() >= windowBytes;
             roundEndRequest = lastRequest + 1;
             roundStartBytes = deliveredBytes;
             congestedRoundsLeft = Math.max(0, congestedRoundsLeft - 1);

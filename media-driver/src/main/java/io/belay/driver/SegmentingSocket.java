@@ -46,7 +46,7 @@ class SegmentingSocket extends SendChannelEndpoint
     {
         super.openDatagramChannel(statusIndicator);
         isSupported = offload.isEnabled() && !udpChannel.isChannelSendTimestampEnabled() &&
-            UdpOptions.trySet(sendDatagramChannel, UdpOptions.UDP_SEGMENT, 0);
+            UdpOptions.canSegment(sendDatagramChannel);
     }
 
     final UdpOffload offload()

@@ -46,7 +46,7 @@ final class UdpOffload
 
         try (DatagramChannel socket = DatagramChannel.open())
         {
-            return UdpOptions.trySet(socket, UdpOptions.UDP_SEGMENT, 0) && UdpOptions.trySet(socket, UdpOptions.UDP_GRO, 1) ?
+            return UdpOptions.canSegment(socket) && UdpOptions.trySet(socket, UdpOptions.UDP_GRO, 1) ?
                 Check.of(name, expected, expected) :
                 Check.of(name, "not available", expected).warning("each datagram costs a system call, which lowers throughput",
                     "use Linux 5.0 or later and an OpenJDK, or accept this with " + KEY + "=false");

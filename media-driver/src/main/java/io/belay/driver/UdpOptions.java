@@ -52,6 +52,12 @@ final class UdpOptions
         return null != SET_OPTION && SystemUtil.isLinux();
     }
 
+    /** Returns whether a socket splits what is sent. A sandbox that ignores the option also accepts an invalid value. */
+    static boolean canSegment(final DatagramChannel socket)
+    {
+        return !trySet(socket, UDP_SEGMENT, -1) && trySet(socket, UDP_SEGMENT, 0);
+    }
+
     /** Sets an option, and returns whether that has succeeded. */
     @SuppressWarnings("checkstyle:IllegalCatch") // A method handle declares Throwable.
     static boolean trySet(final DatagramChannel socket, final int option, final int value)

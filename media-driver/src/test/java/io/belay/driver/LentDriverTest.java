@@ -17,6 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A driver in invoker mode, which the test's thread runs. */
 @Timeout(300)
@@ -64,6 +66,39 @@ class LentDriverTest
                 driver.lent().giveBack();
                 carry(publication, subscription, () -> {});
             }
+        }
+    }
+
+    /** The caller's next step is an fsync, for which the rest of the burst would have to wait. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldSendALongBurstInOneCallUnlessOffloadIsOff(final boolean hasOffload)
+    {
+        try (BelayDriver driver = BelayDriver.launchToLend(DriverConfig.of(DriverProfile.FRUGAL)
+            .withDirectory(folder.resolve("driver").toString()).with(UdpOffload.KEY, Boolean.toString(hasOffload), "test")
+            .with("aeron.client.liveness.timeout", "300s", "test").with("aeron.publication.unblock.timeout", "600s", "test")
+            .with("aeron.image.liveness.timeout", "300s", "test"));
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
+                .driverTimeoutMs(300_000));
+            Sleeper sleeper = Sleeper.ofAgent(Path.of(driver.aeronDirectoryName())))
+        {
+            final NumberedStream stream = new NumberedStream(
+                aeron.addExclusivePublication(channel + "|mtu=128", STREAM_ID), aeron.addSubscription(channel, STREAM_ID));
+            final LinkCounters counters = new LinkCounters(aeron.countersReader());
+            driver.lent().borrow(sleeper, MTU_BYTES);
+            Await.until("a burst that the fallback thread does not disturb", () ->
+            {
+                driver.lent().run();
+                final boolean isOffered = stream.isConnected() && stream.poll() && stream.offer(100 * 96);
+                final long before = counters.get(LinkCounters.Kind.OFFLOADED);
+                driver.lent().send();
+
+                return isOffered && (!hasOffload || counters.get(LinkCounters.Kind.OFFLOADED) - before > 90);
+            });
+            driver.lent().giveBack();
+            Await.until("the messages", stream::poll);
+
+            assertEquals(hasOffload, counters.get(LinkCounters.Kind.OFFLOADED) > 0);
         }
     }
 

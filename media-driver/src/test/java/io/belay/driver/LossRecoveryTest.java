@@ -266,6 +266,29 @@ class LossRecoveryTest
         assertWithin(80, 85, awaitAll(), "ms");
     }
 
+    @ParameterizedTest
+    @CsvSource({"20, 0, 15", "200, 0, 5", "200, 3, 6"})
+    void shouldAdaptWhenAFastLinkBecomesSlowerOrLonger(final int megabits, final int delayMs, final int queueMsMax)
+        throws IOException
+    {
+        start(Unchanged.NONE);
+        link.forward.megabits = 1_000;
+        for (int i = 0; i < 10; i++)
+        {
+            step(50);
+            awaitAll();
+        }
+
+        link.stepNs = MS / 4;
+        link.forward.megabits = megabits;
+        link.forward.delayNs = delayMs * MS;
+        run(20_000 / megabits, 1_000);
+        final long before = receivedCount;
+
+        assertWithin(0, queueMsMax, run(50, 1_000), "ms in the queue");
+        assertWithin(0.9, 1.1, (receivedCount - before) * DATAGRAM_BYTES / (125.0 * megabits * 50), "share of the rate");
+    }
+
     @Test
     void shouldNotMistakePaddingForLoss() throws IOException
     {

@@ -40,8 +40,9 @@ class OffloadFallbackTest
 
     private void runChild(final String openedPackage) throws Exception
     {
-        assumeTrue(0 == new ProcessBuilder("sh", "-c", "unshare -rn ip link set lo up").start().waitFor(),
-            "needs network namespaces and iproute2");
+        final String probe = "unshare -rn sh -ec 'ip link set lo up; ip -6 address | grep -q ::1; " +
+            "tc qdisc add dev lo root tbf rate 4mbit burst 2000 limit 2000'";
+        assumeTrue(0 == new ProcessBuilder("sh", "-c", probe).start().waitFor(), "needs namespaces, iproute2, IPv6 and tbf");
         run("unshare", "-rn", System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
             "--add-opens=java.base/" + openedPackage + "=ALL-UNNAMED", "-Djava.io.tmpdir=" + directory,
@@ -83,10 +84,12 @@ class OffloadFallbackTest
             final long fallbacks = counters.get(OFFLOAD_FALLBACKS);
             final NumberedStream stream = open(link, "endpoint=127.0.0.1:2003|mtu=1184|so-sndbuf=4k", "127.0.0.1:2003");
             run("tc", "qdisc", "add", "dev", "lo", "root", "tbf", "rate", "4mbit", "burst", "2000", "limit", "1000000");
-            while (0 == link.sender.countersReader().getCounterValue(SystemCounterDescriptor.SHORT_SENDS.id()))
+            Await.until("a full socket", () ->
             {
                 send(link, stream);
-            }
+
+                return 0 < link.sender.countersReader().getCounterValue(SystemCounterDescriptor.SHORT_SENDS.id());
+            });
 
             assertEquals(fallbacks, counters.get(OFFLOAD_FALLBACKS));
             assertEquals(0, link.sender.countersReader().getCounterValue(SystemCounterDescriptor.ERRORS.id()));

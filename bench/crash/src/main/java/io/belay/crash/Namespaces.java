@@ -61,9 +61,19 @@ final class Namespaces implements AutoCloseable
         for (int i = 0; i < names.length; i++)
         {
             ip("-n", names[i], "addr", "add", address(i) + "/24", "dev", links[i]);
-            ip("-n", names[i], "link", "set", links[i], "gso_max_segs", "1", "up"); // Faults must hit single packets.
+            ip("-n", names[i], "link", "set", links[i], "gso_max_segs", "1", "up"); // Loss must hit single packets.
             ip("-n", names[i], "link", "set", "lo", "up");
+            coalesce(i, "on");
             connect(i);
+        }
+    }
+
+    /** Sets whether a machine coalesces arriving datagrams, as a real interface does. Without ethtool, it never does. */
+    private void coalesce(final int machine, final String state) throws IOException
+    {
+        if (SystemProgram.exists("ethtool"))
+        {
+            ip("netns", "exec", names[machine], "ethtool", "-K", links[machine], "gro", state, "rx-udp-gro-forwarding", state);
         }
     }
 
@@ -104,6 +114,7 @@ final class Namespaces implements AutoCloseable
     /** Drops a percentage of the packets that a machine receives. */
     void lose(final int machine, final int percent) throws IOException
     {
+        coalesce(machine, "off");
         nft(machine, "add table inet " + TABLE);
         nft(machine, "add chain inet " + TABLE + " in { type filter hook input priority 0 ; }");
         nft(machine, "add rule inet " + TABLE + " in iifname " + links[machine] + " numgen random mod 100 < " + percent +
@@ -124,6 +135,7 @@ final class Namespaces implements AutoCloseable
     void clearRules(final int machine) throws IOException
     {
         nft(machine, "flush ruleset");
+        coalesce(machine, "on");
     }
 
     private void nft(final int machine, final String rule) throws IOException

@@ -7,7 +7,7 @@ import java.util.Locale;
  * the sender of a dropped packet gets no error.
  * <p>
  * A veth pair would pass a batch of UDP datagrams through as one packet. Here the sender splits it, so that faults hit single
- * packets, and the receiver may coalesce what is left, as a real interface does.
+ * packets, and the receiver may coalesce what is left, as a real interface does. Only netem reorders whole batches.
  */
 public final class HostLink
 {
