@@ -29,14 +29,13 @@ import io.belay.driver.SecretFile;
  */
 record BelayContenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNetwork network)
 {
-    /** Four journal files, so that retention is at work from the first seconds. Without snapshots, nothing delays it. */
-    private static final String RETENTION_LINE = "belay.journal.retention.bytes=256m";
+    private static final String RETENTION_LINE = "belay.journal.retention.bytes=" + SteadyJournals.RETENTION_BYTES;
     private static final int DEFAULT_CLIENT_WINDOW = 1024;
 
     /** How a configuration differs from the defaults. */
     private enum Trait
     {
-        BATCHING_CLIENT, RETENTION, ENCRYPTED
+        BATCHING_CLIENT, RETENTION, ENCRYPTED, IDLE_TIME
     }
 
     /** Returns the configurations of this build. */
@@ -50,6 +49,7 @@ record BelayContenders(BelaySettings settings, Loads loads, boolean isCore, Repl
         return List.of(
             own(Goals.BELAY, settings, mainPlans(), Trait.BATCHING_CLIENT, Trait.RETENTION),
             own(Goals.DEFAULTS, settings, rate),
+            own(Goals.DEFAULTS_POOL, settings, rate, Trait.IDLE_TIME),
             own(LinkGoals.ENCRYPTED, settings, rate, Trait.BATCHING_CLIENT, Trait.RETENTION, Trait.ENCRYPTED),
             own(Goals.BELAY_MARKETS, settings.withMarkets(Goals.MANY_MARKETS), manyMarketsPlans(), Trait.BATCHING_CLIENT),
             own(Goals.NO_RETENTION, settings, rate, Trait.BATCHING_CLIENT),
@@ -107,8 +107,19 @@ record BelayContenders(BelaySettings settings, Loads loads, boolean isCore, Repl
             final LoadedSystem system = new BelaySystem(site, all, network.hosts())
                 .loadInTurns(name, plans, client, traits.contains(Trait.BATCHING_CLIENT));
 
-            return new LinkCheck(system, network);
+            return new LinkCheck(new SteadyJournals(name, system, site, stateOf(given, traits), loads.bytes()), network);
         }, nodes);
+    }
+
+    private static SteadyJournals.State stateOf(final BelaySettings given, final Set<Trait> traits)
+    {
+        if (given.nodeLines().stream().anyMatch((line) -> line.startsWith("belay.journal.retention.")))
+        {
+            return SteadyJournals.State.AS_CONFIGURED;
+        }
+
+        return traits.contains(Trait.RETENTION) ? SteadyJournals.State.RETIRING :
+            traits.contains(Trait.IDLE_TIME) ? SteadyJournals.State.POOL_FILLED : SteadyJournals.State.POOL_EMPTY;
     }
 
     private List<String> nodeLines(final LocalCluster site, final List<LoadPlan> plans, final Set<Trait> traits)

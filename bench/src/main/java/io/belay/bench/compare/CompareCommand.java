@@ -81,8 +81,9 @@ public final class CompareCommand extends GoalBenchmark
     private List<Integer> clusterLevels;
 
     @Option(names = "--only", paramLabel = "NAME,NAME", split = ",",
-        description = "Measures only these systems, for example belay,floor-disk,nio-pair. Default: all; --quick omits " +
-            "those that neither a goal nor the floor needs. aeron-cluster-N selects both of its thread layouts.")
+        description = "Measures only these systems, for example belay,floor-disk,nio-pair. Default: all but " +
+            "belay-defaults-pool; --quick omits those that neither a goal nor the floor needs. aeron-cluster-N selects both " +
+            "of its thread layouts.")
     private List<String> only = new ArrayList<>();
 
     @Option(names = "--client-idle", paramLabel = "NAME", defaultValue = "wait",
@@ -228,6 +229,7 @@ public final class CompareCommand extends GoalBenchmark
         final boolean hasNoGoal = Contenders.SYSTEMS_WITHOUT_GOAL.contains(name) ||
             (Contenders.SPEED_UP_SYSTEMS.contains(name) && !Baseline.in(baseline).isSpeedUpReference());
 
-        return !(hasNoGoal && (isCore || isQuick));
+        // Not every file system supports the pool, so waiting for it must be requested.
+        return !(hasNoGoal && (isCore || isQuick)) && !Goals.DEFAULTS_POOL.equals(name);
     }
 }

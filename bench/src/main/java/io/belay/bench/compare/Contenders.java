@@ -73,8 +73,8 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNe
         all.add(pair(Goals.KEEPING_PAIR, needed(64, Goals.IN_FLIGHT, Goals.BACKLOG_IN_FLIGHT)));
         for (final int level : clusterLevels)
         {
-            all.add(onNetwork(peer(Goals.CLUSTER_PREFIX + level)));
-            all.add(onNetwork(peer(Goals.CLUSTER_PREFIX + level + Goals.ONE_THREAD)));
+            all.add(cluster(Goals.CLUSTER_PREFIX + level));
+            all.add(cluster(Goals.CLUSTER_PREFIX + level + Goals.ONE_THREAD));
         }
 
         if (!isCore)
@@ -111,13 +111,15 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNe
 
     private Contender pair(final String name, final List<LoadPlan> plans)
     {
-        return onNetwork(new Contender(name, plans, (site, round) -> withoutDriver(site, name, round, "")));
+        return new Contender(name, plans, (site, round) -> new LinkCheck(withoutDriver(site, name, round, ""), network));
     }
 
-    private Contender onNetwork(final Contender contender)
+    private Contender cluster(final String name)
     {
-        return new Contender(contender.name(), contender.plans(),
-            (site, round) -> new LinkCheck(contender.starter().start(site, round), network));
+        final Contender peer = peer(name);
+
+        return new Contender(name, peer.plans(),
+            (site, round) -> new LinkCheck(new TunedCluster(peer.starter().start(site, round), peer.plans()), network));
     }
 
     /** Returns a driver profile that polls, because the echo processes send no wake-up signals. */

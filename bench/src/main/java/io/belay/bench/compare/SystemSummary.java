@@ -2,6 +2,7 @@ package io.belay.bench.compare;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.Goals;
@@ -10,7 +11,7 @@ import io.belay.bench.result.PerRound;
 import io.belay.bench.result.Results;
 import io.belay.support.text.TextTable;
 
-/** Summarizes each system's turns with {@link Goals#IN_FLIGHT} requests in flight, as medians of the rounds. */
+/** Summarizes each system's median rate with {@link Goals#IN_FLIGHT} requests in flight, and the conditions of that rate. */
 final class SystemSummary
 {
     private SystemSummary()
@@ -23,7 +24,11 @@ final class SystemSummary
             .sorted().filter((system) -> !rates(results, system).isEmpty()).toList());
         table.left("", (system) -> system + ", " + Goals.IN_FLIGHT + " in flight");
         table.right("", (system) -> String.format(Locale.ROOT, "%,.0f/s", rates(results, system).median()));
-        table.left("", (system) -> packets(results, system));
+        table.left("", (system) -> median(results, system + LinkCheck.PACKET_BYTES, "mean packet %,.0f B"));
+        table.left("", (system) -> median(results, system + Goals.BATCH_REQUESTS + Goals.IN_FLIGHT, "batches of %.0f") +
+            SteadyJournals.ORIGINS.stream().map(SteadyJournals::key)
+                .map((key) -> median(results, system + "." + key, key + "=%.0f "))
+                .collect(Collectors.joining()).strip());
 
         return table.rows().toList();
     }
@@ -34,15 +39,11 @@ final class SystemSummary
             results.of(system, (load) -> Goals.IN_FLIGHT == load.inFlight() && Goals.BYTES == load.bytes()), Measurement::rate);
     }
 
-    private static String packets(final Results results, final String system)
+    /** Formats the median of a metric, or returns an empty string if the system has none. */
+    private static String median(final Results results, final String name, final String format)
     {
-        final double[] bytes = values(results, system + LinkCheck.PACKET_BYTES);
+        final List<Figure> figures = results.figures().stream().filter((each) -> name.equals(each.name())).toList();
 
-        return 0 == bytes.length ? "" : String.format(Locale.ROOT, "mean packet %,.0f B", PerRound.median(bytes));
-    }
-
-    private static double[] values(final Results results, final String name)
-    {
-        return results.figures().stream().filter((each) -> name.equals(each.name())).mapToDouble(Figure::value).toArray();
+        return figures.isEmpty() ? "" : String.format(Locale.ROOT, format, PerRound.median(figures, Figure::value));
     }
 }

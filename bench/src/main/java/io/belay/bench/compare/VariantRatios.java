@@ -47,6 +47,8 @@ final class VariantRatios
                 rows(results, Goals.BELAY, Goals.BELAY, Goals.BASELINE),
                 rows(results, "released client", Goals.RELEASED_CLIENT, Goals.BASELINE),
             rows(results, Goals.DEFAULTS, Goals.DEFAULTS, Goals.BASELINE_DEFAULTS),
+            rows(results, Goals.DEFAULTS_POOL, Goals.DEFAULTS_POOL, Goals.BASELINE_DEFAULTS),
+            rows(results, Goals.DEFAULTS_POOL, Goals.DEFAULTS_POOL, Goals.DEFAULTS),
             CONFIGURATIONS.stream().flatMap((system) -> rows(results, system, system, Goals.BELAY).stream()).toList(),
             againstClusters(results))
             .flatMap(List::stream).toList());

@@ -58,6 +58,16 @@ public final class HostLink
         host.run("ip neighbour replace $1 lladdr $2 dev eth0 nud permanent", peer.address, peer.macAddress);
     }
 
+    /**
+     * Sets the host's MTU, and makes the host split TCP's sends too. A veth interface coalesces arriving TCP packets only if the
+     * offload is also off at its other end.
+     */
+    void limitAllPackets(final int mtu)
+    {
+        host.run("ip link set eth0 mtu $1; ethtool -K eth0 tso off", mtu);
+        bridge.run("ethtool -K $1 tso off", port);
+    }
+
     public String macAddress()
     {
         return macAddress;

@@ -17,11 +17,6 @@ public final class ReplicaNetwork implements AutoCloseable
     private static final int HOST_COUNT = 3;
     /** The values of {@code belay.wal.mtu} that the manual gives for Ethernet, jumbo frames and loopback. */
     private static final Map<Integer, Integer> DATAGRAM_BYTES_BY_MTU = Map.of(1500, 1408, 9000, 8192, 65_535, 65_440);
-    /** With these offloads, a virtual interface delivers up to 64 KiB as one packet, whatever its MTU is. */
-    private static final String CONFIGURE_INTERFACE = """
-        ip link set eth0 mtu "$1"
-        ethtool -K eth0 tx-udp-segmentation off tso off
-        """;
 
     private final int mtu;
     private final List<AutoCloseable> resources = new ArrayList<>();
@@ -50,8 +45,7 @@ public final class ReplicaNetwork implements AutoCloseable
             {
                 final Namespace host = new Namespace();
                 resources.add(host);
-                bridge.connect(host, Hosts.namespaceAddress(i));
-                host.run(CONFIGURE_INTERFACE, mtu);
+                bridge.connect(host, Hosts.namespaceAddress(i)).limitAllPackets(mtu);
                 pids.add(host.pid());
             }
 

@@ -17,7 +17,7 @@ public interface LoadedSystem
     /** Runs a load to completion. Returns the measurement, or null if the plan is only a warm-up. */
     Measurement run(LoadPlan plan) throws RunException, IOException, InterruptedException;
 
-    /** Runs further load after the warm-up of a comparison, if the system's storage needs it to behave as in a long run. */
+    /** Runs further load after the warm-up of a comparison, if the system needs it to behave as in a long run. */
     default void reachSteadyState() throws RunException, IOException, InterruptedException
     {
     }

@@ -26,10 +26,14 @@ public final class Goals
 
     /** Suffix of the system name of an Aeron Cluster with one thread per member. */
     public static final String ONE_THREAD = "-one-thread";
+    /** Between a system's name and a number in flight: the metric for the batch length that Aeron Cluster's client chose. */
+    public static final String BATCH_REQUESTS = ".batch.requests.";
     /** System name: Belay. In {@code bench compare} its client batches, and retention is on. */
     public static final String BELAY = "belay";
     /** System name: Belay with every setting of the nodes and the client at its default. */
     public static final String DEFAULTS = "belay-defaults";
+    /** System name: the same, with idle time between its turns to refill the pool of zero-filled files. */
+    public static final String DEFAULTS_POOL = "belay-defaults-pool";
     /** System name: the baseline with every setting at its default. */
     public static final String BASELINE_DEFAULTS = "baseline-defaults";
     /** System name: Belay without retention, in a run that outlasts the pool of zero-filled files. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -23,6 +24,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.EngineGoals;
 import io.belay.bench.result.Goals;
 import org.agrona.CloseHelper;
@@ -35,7 +37,8 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * Aeron Cluster with three members in this process, each with its own media driver, archive and files. A response arrives once a
  * majority has recorded the message. With a file sync level above 0, that majority has also fsynced it.
  * <p>
- * As with Belay's batching client, the requests between two polls travel in one message, and share one response.
+ * As with Belay's batching client, the requests between two polls travel in batches, each of which has one response. A load
+ * without a measurement window tunes the batch length for the later loads with as many requests in flight.
  */
 public final class AeronClusterPeer implements Target, EgressListener
 {
@@ -44,18 +47,23 @@ public final class AeronClusterPeer implements Target, EgressListener
     private static final long NO_LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
     private static final long JOIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long JOIN_POLL_INTERVAL_MS = 10;
-    private static final int BATCH_BYTES = 96 << 10;
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final Map<String, String> settings;
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<ClusterMember> members = new ArrayList<>();
     private final UnsafeBuffer batch = new UnsafeBuffer(ByteBuffer.allocateDirect(BATCH_BYTES));
+    private final String system;
     private final boolean hasOneThread;
     private final int messageBytes;
     private final boolean isCounter;
     private final CompletionListener listener;
     private final ClusterResources site;
+    private final Map<Integer, Integer> batchRequestsByInFlight = new TreeMap<>();
     private AeronCluster client;
+    private BatchTuner tuner; // Null in a measured load.
+    private int inFlight;
+    private int batchLengthMax = BATCH_BYTES;
     private String lost;
     private int batchLength;
     private long completed;
@@ -69,7 +77,8 @@ public final class AeronClusterPeer implements Target, EgressListener
         this.listener = listener;
         messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
         isCounter = 1 == spec.number(EngineGoals.OPTION_COUNTER, 0);
-        hasOneThread = spec.system().endsWith(Goals.ONE_THREAD);
+        system = spec.system();
+        hasOneThread = system.endsWith(Goals.ONE_THREAD);
         site = new ClusterResources(spec, syncLevel);
         settings = describe(syncLevel);
         try
@@ -93,7 +102,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         settings.put("file sync level", syncLevel + " for archive, catalogue and consensus module: " +
             (0 == syncLevel ? "an answer promises the page cache only" : "an answer promises the disk of a majority"));
         settings.put("threads", hasOneThread ? "one per member" : "four per member: driver, archive, consensus and service");
-        settings.put("batch", "the requests between two polls, " + (BATCH_BYTES >> 10) + " KiB at most");
+        settings.put("batch", "the requests between two polls, in batches of the length that was fastest after the warm-up");
         settings.put("idle strategy", "yielding everywhere while it is loaded");
         settings.put("media driver", mode + ", one a member; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
@@ -163,12 +172,33 @@ public final class AeronClusterPeer implements Target, EgressListener
     public void beginLoad(final LoadPlan plan)
     {
         YieldUnderLoad.isResting = false;
+        inFlight = plan.inFlight();
+        tuner = 0 == plan.windowNs() ? new BatchTuner(inFlight, System.nanoTime(), completed) : null;
+        limitBatches(batchRequestsByInFlight.getOrDefault(inFlight, inFlight));
+    }
+
+    private void limitBatches(final int requests)
+    {
+        batchLengthMax = Math.min(BATCH_BYTES, requests * messageBytes);
+    }
+
+    @Override
+    public List<Figure> figures()
+    {
+        return batchRequestsByInFlight.entrySet().stream().map((each) -> new Figure(system + Goals.BATCH_REQUESTS + each.getKey(),
+            1, each.getValue(), "requests", system + ": longest batch with " + each.getKey() + " in flight")).toList();
     }
 
     @Override
     public void endLoad()
     {
         YieldUnderLoad.isResting = true;
+        if (null != tuner)
+        {
+            batchRequestsByInFlight.put(inFlight, tuner.best());
+            tuner = null;
+        }
+
         if (0 == site.layout().syncLevel())
         {
             IntStream.range(0, ClusterLayout.MEMBERS).forEach(this::deleteFullSegments);
@@ -191,7 +221,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public boolean send(final long id)
     {
-        if (batchLength + messageBytes > BATCH_BYTES && !flush())
+        if (batchLength + messageBytes > batchLengthMax && !flush())
         {
             return false;
         }
@@ -249,6 +279,11 @@ public final class AeronClusterPeer implements Target, EgressListener
         }
 
         final long nowNs = System.nanoTime();
+        if (null != tuner)
+        {
+            limitBatches(tuner.poll(nowNs, completed));
+        }
+
         if (nowNs - keepAliveNs > KEEP_ALIVE_INTERVAL_NS)
         {
             keepAliveNs = nowNs;
@@ -312,6 +347,7 @@ public final class AeronClusterPeer implements Target, EgressListener
     @Override
     public void close()
     {
+        members.forEach(ClusterMember::leaveSteadyState);
         CloseHelper.quietClose(client);
         site.close(members);
     }

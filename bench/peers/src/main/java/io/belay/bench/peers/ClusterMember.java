@@ -195,14 +195,18 @@ final class ClusterMember implements AutoCloseable
         }
     }
 
-    @Override
-    public void close()
+    /** Call it for all members before any is closed, because the loss of the leader starts an election. */
+    void leaveSteadyState()
     {
         if (null != sharedThread)
         {
             sharedThread.separate();
         }
+    }
 
+    @Override
+    public void close()
+    {
         CloseHelper.closeAll(components);
     }
 }
