@@ -62,14 +62,16 @@ record BelayContenders(BelaySettings settings, Loads loads, boolean isCore, Repl
     {
         final List<LoadPlan> rate = loads.closedLoops(Goals.IN_FLIGHT);
         final List<LoadPlan> plans = isCore ? rate : loads.all();
-        final Set<Trait> asBelay = Set.of(Trait.BATCHING_CLIENT, Trait.RETENTION);
+        // The target for the released client was set without retention, with which only this build would reuse files.
+        final Set<Trait> traits =
+            baseline.isSpeedUpReference() ? Set.of(Trait.BATCHING_CLIENT) : Set.of(Trait.BATCHING_CLIENT, Trait.RETENTION);
 
         return List.of(
             create(Goals.BASELINE_DEFAULTS, settings, rate, Set.of(), baseline.nodes(), baseline.client()),
-            create(Goals.BASELINE, settings, plans, asBelay, baseline.nodes(), baseline.client()),
+            create(Goals.BASELINE, settings, plans, traits, baseline.nodes(), baseline.client()),
             create(Goals.BASELINE_MARKETS, settings.withMarkets(Goals.MANY_MARKETS), manyMarketsPlans(),
                 Set.of(Trait.BATCHING_CLIENT), baseline.nodes(), baseline.client()),
-            create(Goals.RELEASED_CLIENT, settings, plans, asBelay, JavaCommand.ofThisProcess(), baseline.client()));
+            create(Goals.RELEASED_CLIENT, settings, plans, traits, JavaCommand.ofThisProcess(), baseline.client()));
     }
 
     /** Returns {@link Goals#BELAY} with additional node settings. */

@@ -13,6 +13,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.network.ReplicaNetwork;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.ClusterThreads;
 import io.belay.bench.result.Goals;
 import io.belay.bench.result.PerRound;
 import io.belay.bench.run.Duration;
@@ -82,7 +83,7 @@ public final class CompareCommand extends GoalBenchmark
 
     @Option(names = "--only", paramLabel = "NAME,NAME", split = ",",
         description = "Measures only these systems, for example belay,floor-disk,nio-pair. Default: all but " +
-            "belay-defaults-pool; --quick omits those that neither a goal nor the floor needs. aeron-cluster-N selects both " +
+            "belay-defaults-pool; --quick omits those that neither a goal nor the floor needs. aeron-cluster-N selects all " +
             "of its thread layouts.")
     private List<String> only = new ArrayList<>();
 
@@ -137,6 +138,12 @@ public final class CompareCommand extends GoalBenchmark
 
         found.revise(FloorSum::added);
         SystemSummary.lines(found.results()).forEach(found.screen()::line);
+        if (found.measurements().stream().anyMatch((each) -> each.system().startsWith(Goals.CLUSTER_PREFIX)))
+        {
+            found.screen().line("Aeron Cluster runs three replicas on these CPUs and this disk, with its Java driver; " +
+                "Belay runs two");
+        }
+
         VariantRatios.lines(found.results()).forEach(found.screen()::line);
         List.of(Goals.EARLY_ACK_P50, Goals.SWITCHES, Goals.IDLE_CPU).forEach((name) -> showMedian(found, name));
 
@@ -223,7 +230,7 @@ public final class CompareCommand extends GoalBenchmark
     {
         if (!only.isEmpty())
         {
-            return only.contains(name) || only.contains(name.replace(Goals.ONE_THREAD, ""));
+            return only.contains(name) || only.contains(ClusterThreads.withoutSuffix(name));
         }
 
         final boolean hasNoGoal = Contenders.SYSTEMS_WITHOUT_GOAL.contains(name) ||

@@ -16,6 +16,7 @@ import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
+import io.belay.bench.result.ClusterThreads;
 import io.belay.bench.result.FanoutGoals;
 import io.belay.bench.result.Goals;
 import io.belay.bench.system.BelaySettings;
@@ -73,8 +74,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNe
         all.add(pair(Goals.KEEPING_PAIR, needed(64, Goals.IN_FLIGHT, Goals.BACKLOG_IN_FLIGHT)));
         for (final int level : clusterLevels)
         {
-            all.add(cluster(Goals.CLUSTER_PREFIX + level));
-            all.add(cluster(Goals.CLUSTER_PREFIX + level + Goals.ONE_THREAD));
+            ClusterThreads.systems(level).forEach((name) -> all.add(cluster(name)));
         }
 
         if (!isCore)

@@ -1,6 +1,8 @@
 package io.belay.bench.compare;
 
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 import io.belay.bench.load.LoadException;
@@ -15,7 +17,7 @@ import io.belay.bench.result.Goals;
 import io.belay.bench.result.Measurement;
 
 /**
- * Checks with the packet counters of the first follower that a system replicates over the comparison's network, in packets that
+ * Checks with the packet counters of the followers that a system replicates over the comparison's network, in packets that
  * fit its MTU. The other systems are suspended during a turn, so they send nothing.
  */
 final class LinkCheck extends ForwardingSystem
@@ -27,7 +29,6 @@ final class LinkCheck extends ForwardingSystem
     static final String PACKETS = ".link.packets";
 
     private static final int ETHERNET_HEADER_BYTES = 14;
-    private static final int FOLLOWER = 1;
 
     private final ReplicaNetwork network;
 
@@ -46,9 +47,13 @@ final class LinkCheck extends ForwardingSystem
             return super.turn(plan, round);
         }
 
-        final Hosts.Received before = network.hosts().received(FOLLOWER);
+        final Hosts hosts = network.hosts();
+        final Hosts.Received first = hosts.received(1);
+        final Hosts.Received second = hosts.received(2);
         final List<Measurement> measured = super.turn(plan, round);
-        final Hosts.Received received = network.hosts().received(FOLLOWER).since(before);
+        // Either follower of Aeron Cluster may be behind the majority.
+        final Hosts.Received received = Collections.max(List.of(hosts.received(1).since(first), hosts.received(2).since(second)),
+            Comparator.comparingLong(Hosts.Received::bytes));
         final String name = measured.get(0).system();
         check(name, measured.get(0).count() * plan.bytes(), received, network.mtu());
         report(new Figure(name + PACKETS, round, (double)received.packets(), "packets", name + ": packets to one follower"));
@@ -58,10 +63,9 @@ final class LinkCheck extends ForwardingSystem
         return measured;
     }
 
-    /** Half of the payload suffices, because one follower of Aeron Cluster may be behind the majority. */
     static void check(final String name, final long payloadBytes, final Hosts.Received received, final int mtu)
     {
-        if (received.bytes() < payloadBytes / 2)
+        if (received.bytes() < payloadBytes)
         {
             throw new LoadException(name + " does not replicate over the link: its follower received " + received.bytes() +
                 " bytes while " + payloadBytes + " were acknowledged");

@@ -62,7 +62,7 @@ final class VariantRatios
         return table.rows().toList();
     }
 
-    /** Compares each configuration with the layout of Aeron Cluster that is faster under the load. */
+    /** Compares each configuration with the layout of Aeron Cluster that is fastest under the load. */
     private static List<Row> againstClusters(final Results results)
     {
         final List<Row> rows = new ArrayList<>();

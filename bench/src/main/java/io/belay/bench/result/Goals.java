@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
 
 /**
  * The goals of {@code bench compare}.
@@ -24,8 +23,6 @@ public final class Goals
     /** Prefix of Aeron Cluster's system and metric names. */
     public static final String CLUSTER_PREFIX = "aeron-cluster-";
 
-    /** Suffix of the system name of an Aeron Cluster with one thread per member. */
-    public static final String ONE_THREAD = "-one-thread";
     /** Between a system's name and a number in flight: the metric for the batch length that Aeron Cluster's client chose. */
     public static final String BATCH_REQUESTS = ".batch.requests.";
     /** System name: Belay. In {@code bench compare} its client batches, and retention is on. */
@@ -133,15 +130,15 @@ public final class Goals
             "frames/s, 256 in flight, against Aeron Cluster at level " + level, best, IN_FLIGHT, Measurement::rate, bounds);
 
         return 0 == goal.rounds() ? goal :
-            goal.noted(goal.met(), (1 == layouts.size() ? "the only layout measured is " : "the faster layout is ") + best);
+            goal.noted(goal.met(), (1 == layouts.size() ? "the only layout measured is " : "the fastest layout is ") + best);
     }
 
-    /** Returns the systems of Aeron Cluster at a file sync level that ran a load, the one with the higher median rate first. */
+    /** Returns the systems of Aeron Cluster at a file sync level that ran a load, in descending order of median rate. */
     public List<String> clusterLayouts(final int level, final Predicate<Load> load)
     {
         final ToDoubleFunction<String> rate = (system) -> PerRound.of(results.of(system, load), Measurement::rate).median();
 
-        return Stream.of(CLUSTER_PREFIX + level, CLUSTER_PREFIX + level + ONE_THREAD)
+        return ClusterThreads.systems(level).stream()
             .filter((system) -> !Double.isNaN(rate.applyAsDouble(system)))
             .sorted(Comparator.comparingDouble(rate).reversed()).toList();
     }

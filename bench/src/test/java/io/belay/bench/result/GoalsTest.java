@@ -144,7 +144,7 @@ class GoalsTest
 
         assertEquals(2.9, goal("level 1").value(), 1e-9);
         assertEquals("missed", goal("level 1").met());
-        assertEquals("the faster layout is " + faster, goal("level 1").note());
+        assertEquals("the fastest layout is " + faster, goal("level 1").note());
 
         measurements.removeIf((each) -> faster.equals(each.system()));
         assertEquals("the only layout measured is " + slower, goal("level 1").note());

@@ -25,6 +25,7 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
 import io.belay.bench.process.Until;
 import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.ClusterThreads;
 import io.belay.bench.result.EngineGoals;
 import io.belay.bench.result.Goals;
 import org.agrona.CloseHelper;
@@ -48,13 +49,14 @@ public final class AeronClusterPeer implements Target, EgressListener
     private static final long JOIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long JOIN_POLL_INTERVAL_MS = 10;
     private static final int BATCH_BYTES = 1 << 20;
+    private static final int UNTUNED_BATCH_REQUESTS = 64;
 
     private final Map<String, String> settings;
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<ClusterMember> members = new ArrayList<>();
     private final UnsafeBuffer batch = new UnsafeBuffer(ByteBuffer.allocateDirect(BATCH_BYTES));
     private final String system;
-    private final boolean hasOneThread;
+    private final ClusterThreads threads;
     private final int messageBytes;
     private final boolean isCounter;
     private final CompletionListener listener;
@@ -78,7 +80,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         messageBytes = spec.bytesUpTo(ClusterLayout.MTU_BYTES / 2);
         isCounter = 1 == spec.number(EngineGoals.OPTION_COUNTER, 0);
         system = spec.system();
-        hasOneThread = system.endsWith(Goals.ONE_THREAD);
+        threads = ClusterThreads.of(system);
         site = new ClusterResources(spec, syncLevel);
         settings = describe(syncLevel);
         try
@@ -97,18 +99,18 @@ public final class AeronClusterPeer implements Target, EgressListener
     private Map<String, String> describe(final int syncLevel)
     {
         final Map<String, String> settings = PeersMain.commonSettings("Aeron Cluster " + AeronVersion.VERSION);
-        final String mode = hasOneThread ? "INVOKER" : "SHARED";
         settings.put("members", ClusterLayout.MEMBERS + ", in one JVM with the client, appointed leader 0");
         settings.put("file sync level", syncLevel + " for archive, catalogue and consensus module: " +
             (0 == syncLevel ? "an answer promises the page cache only" : "an answer promises the disk of a majority"));
-        settings.put("threads", hasOneThread ? "one per member" : "four per member: driver, archive, consensus and service");
-        settings.put("batch", "the requests between two polls, in batches of the length that was fastest after the warm-up");
+        settings.put("threads", threads.text());
+        settings.put("batch", "the requests between two polls, in batches of " + UNTUNED_BATCH_REQUESTS +
+            " unless a metric gives a tuned length");
         settings.put("idle strategy", "yielding everywhere while it is loaded");
-        settings.put("media driver", mode + ", one a member; sparse terms of " +
+        settings.put("media driver", "Java, one a member; sparse terms of " +
             (ClusterLayout.LOG_TERM_BYTES >> 20) + " MiB");
         settings.put("client", "ingress and egress through the leader's shared memory (IPC)");
         settings.put("fragment limits", ClusterLayout.FRAGMENT_LIMIT + " for ingress and log");
-        settings.put("archive", mode + ", segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
+        settings.put("archive", "segments of " + (ClusterLayout.SEGMENT_BYTES >> 20) + " MiB");
         settings.put("network", "UDP, MTU " + site.layout().hosts().datagramBytes() + ", window and socket buffers " +
             (ClusterLayout.WINDOW_BYTES >> 20) + " MiB");
         settings.put("service", (isCounter ? "a counter that " : "") + "answers with " + EchoService.responseLength(isCounter) +
@@ -122,7 +124,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         for (int i = 0; i < ClusterLayout.MEMBERS; i++)
         {
             site.layout().hosts().enter(i);
-            members.add(new ClusterMember(site.layout(), ClusterTuning.RATE, i, "member-" + i, hasOneThread,
+            members.add(new ClusterMember(site.layout(), ClusterTuning.RATE, i, "member-" + i, threads,
                 new EchoService(isCounter, messageBytes), this::onError));
         }
 
@@ -174,7 +176,7 @@ public final class AeronClusterPeer implements Target, EgressListener
         YieldUnderLoad.isResting = false;
         inFlight = plan.inFlight();
         tuner = 0 == plan.windowNs() ? new BatchTuner(inFlight, System.nanoTime(), completed) : null;
-        limitBatches(batchRequestsByInFlight.getOrDefault(inFlight, inFlight));
+        limitBatches(batchRequestsByInFlight.getOrDefault(inFlight, UNTUNED_BATCH_REQUESTS));
     }
 
     private void limitBatches(final int requests)

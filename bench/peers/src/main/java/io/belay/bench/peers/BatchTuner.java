@@ -15,10 +15,11 @@ import io.belay.bench.result.PerRound;
 final class BatchTuner
 {
     private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(60);
-    /** The candidates divide the requests in flight into 1, 2, 4 and 8 batches. */
-    private static final int CANDIDATES = 4;
+    /** Each candidate is half as long as the previous one, down to this length. */
+    private static final int REQUESTS_MIN = 16;
 
     private final int inFlight;
+    private final int candidates;
     private final List<Double> rates = new ArrayList<>();
     private long sliceStartNs;
     private long completedBeforeSlice;
@@ -26,6 +27,7 @@ final class BatchTuner
     BatchTuner(final int inFlight, final long nowNs, final long completed)
     {
         this.inFlight = inFlight;
+        candidates = Math.max(1, Integer.SIZE - Integer.numberOfLeadingZeros(inFlight / REQUESTS_MIN));
         sliceStartNs = nowNs;
         completedBeforeSlice = completed;
     }
@@ -40,24 +42,24 @@ final class BatchTuner
             completedBeforeSlice = completed;
         }
 
-        return requestsOf(rates.size() % CANDIDATES);
+        return requestsOf(rates.size() % candidates);
     }
 
     /** Returns the batch length with the highest median rate. */
     int best()
     {
-        return requestsOf(IntStream.range(0, Math.min(CANDIDATES, rates.size())).boxed()
+        return requestsOf(IntStream.range(0, Math.min(candidates, rates.size())).boxed()
             .max(Comparator.comparingDouble(this::medianRate)).orElse(0));
     }
 
     private double medianRate(final int candidate)
     {
         return PerRound.median(
-            IntStream.range(0, rates.size()).filter((i) -> candidate == i % CANDIDATES).mapToDouble(rates::get).toArray());
+            IntStream.range(0, rates.size()).filter((i) -> candidate == i % candidates).mapToDouble(rates::get).toArray());
     }
 
     private int requestsOf(final int candidate)
     {
-        return Math.max(1, inFlight >> candidate);
+        return inFlight >> candidate;
     }
 }

@@ -15,11 +15,12 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
+import io.belay.bench.result.ClusterThreads;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
 /**
- * One Aeron Cluster member: media driver, archive, consensus module and service, on four threads or on one.
+ * One Aeron Cluster member: media driver, archive, consensus module and service, in one of the thread layouts.
  */
 final class ClusterMember implements AutoCloseable
 {
@@ -36,7 +37,7 @@ final class ClusterMember implements AutoCloseable
     /** Starts a member. Its name must be unique across all members and all restarts. */
     ClusterMember(
         final ClusterLayout layout, final ClusterTuning tuning, final int id, final String instanceName,
-        final boolean hasOneThread,
+        final ClusterThreads threads,
         final EchoService service, final ErrorHandler errors)
     {
         this.layout = layout;
@@ -46,7 +47,7 @@ final class ClusterMember implements AutoCloseable
         this.errors = errors;
         this.service = service;
         consensus = consensusModule();
-        sharedThread = hasOneThread ? new SharedMemberThread() : null;
+        sharedThread = ClusterThreads.FOUR == threads ? null : new SharedMemberThread(ClusterThreads.ONE == threads);
         try
         {
             launch(mediaDriver(layout, tuning, instanceName, errors));

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import io.belay.bench.network.Hosts;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.ClusterThreads;
 
 /**
  * Runs one Aeron Cluster member in a separate process, so that it can be killed.
@@ -42,7 +43,7 @@ final class ClusterMemberMain
             Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]), Hosts.LOOPBACK);
         final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
-            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], false,
+            layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], ClusterThreads.FOUR,
             new EchoService(false, ClusterFailover.MESSAGE_BYTES), ClusterMemberMain::onError))
         {
             Until.holds(POLL_INTERVAL_MS, member::hasJoined);

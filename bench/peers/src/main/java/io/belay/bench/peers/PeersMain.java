@@ -13,11 +13,12 @@ import io.belay.bench.process.ChildMain;
 import io.belay.bench.process.LoadProcess;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.result.ClusterThreads;
 import io.belay.bench.result.Goals;
 
 /**
  * The child process that runs one peer system and generates its load. The {@link ChildSpec} selects the system:
- * {@code aeron-cluster-0}, {@code -1} or {@code -2} (the file sync level) with or without {@code -one-thread},
+ * {@code aeron-cluster-0}, {@code -1} or {@code -2} (the file sync level) with a suffix of {@link ClusterThreads},
  * {@code bookkeeper}, {@code etcd-1} or {@code -3} (the number of members), or the Aeron Cluster failover benchmark.
  */
 public final class PeersMain
@@ -44,7 +45,7 @@ public final class PeersMain
 
     private static Target connect(final ChildSpec spec, final CompletionListener answers) throws InterruptedException
     {
-        final String system = spec.system().replace(Goals.ONE_THREAD, "");
+        final String system = ClusterThreads.withoutSuffix(spec.system());
 
         return switch (system)
         {

@@ -10,10 +10,10 @@ import io.aeron.driver.ThreadingMode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
- * Runs a member's media driver, archive and consensus module on the thread of its service, as that thread's idle strategy.
+ * Runs a member's media driver, consensus module and optionally its archive on the thread of its service, as that thread's idle
+ * strategy.
  * <p>
  * These components block on each other outside the steady state. In an election the consensus module waits for the archive and
  * for the service to join the log, and for a new session the service waits for the driver. On one thread each wait would be a
@@ -25,10 +25,16 @@ final class SharedMemberThread implements IdleStrategy
     private static final int CYCLES_MAX = 1024;
 
     private final IdleStrategy idle = new YieldUnderLoad();
+    private final boolean includesArchive;
     private Component driver;
     private Component archive;
     private Component consensus;
     private volatile boolean isMerged;
+
+    SharedMemberThread(final boolean includesArchive)
+    {
+        this.includesArchive = includesArchive;
+    }
 
     /** Each of these methods returns the handle that closes the component. */
     AutoCloseable launch(final MediaDriver.Context context)
@@ -59,10 +65,17 @@ final class SharedMemberThread implements IdleStrategy
     /** Moves the components to the service's thread. No election may be in progress, and no session may open later. */
     void merge() throws InterruptedException
     {
-        consensus.stop();
-        archive.stop();
-        driver.stop();
+        for (final Component component : shared())
+        {
+            component.stop();
+        }
+
         isMerged = true;
+    }
+
+    private List<Component> shared()
+    {
+        return includesArchive ? List.of(consensus, archive, driver) : List.of(consensus, driver);
     }
 
     /** Gives each component its own thread again, so that the member can be closed. */
@@ -71,7 +84,7 @@ final class SharedMemberThread implements IdleStrategy
         if (isMerged)
         {
             isMerged = false;
-            List.of(driver, archive, consensus).forEach(Component::start);
+            shared().forEach(Component::start);
         }
     }
 
@@ -79,7 +92,9 @@ final class SharedMemberThread implements IdleStrategy
     public void idle(final int workCount)
     {
         // The log is sent before the archive's fsync, so that all members fsync at the same time.
-        idle.idle(workCount + (isMerged ? consensus.invoke(CYCLES_MAX) + driver.invoke(CYCLES_MAX) + archive.invoke(1) : 0));
+        final int cycles =
+            isMerged ? consensus.invoke(CYCLES_MAX) + driver.invoke(CYCLES_MAX) + (includesArchive ? archive.invoke(1) : 0) : 0;
+        idle.idle(workCount + cycles);
     }
 
     @Override
@@ -117,7 +132,7 @@ final class SharedMemberThread implements IdleStrategy
 
         private void run()
         {
-            final IdleStrategy ownIdle = new SleepingMillisIdleStrategy();
+            final IdleStrategy ownIdle = new YieldUnderLoad();
             while (hasOwnThread)
             {
                 ownIdle.idle(invoke(1));

@@ -17,7 +17,6 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Specs;
 import io.belay.bench.load.WholeBenchmark;
 import io.belay.bench.result.EngineGoals;
-import io.belay.bench.result.Goals;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +42,7 @@ class AeronClusterPeerTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cluster", "cluster" + Goals.ONE_THREAD})
+    @ValueSource(strings = {"cluster", "cluster-one-thread", "cluster-two-threads"})
     void shouldAcknowledgeEachMessageOnceInOrderEvenAfterIdlePeriod(final String system) throws Exception
     {
         try (AeronClusterPeer peer = open(system, 256))

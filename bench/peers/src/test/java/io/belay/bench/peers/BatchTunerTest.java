@@ -15,7 +15,7 @@ class BatchTunerTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {32, 64, 128, 256})
+    @ValueSource(ints = {16, 32, 64, 128, 256})
     void shouldFindTheFastestLengthAlthoughTheMachineStalls(final int fastest)
     {
         final BatchTuner tuner = new BatchTuner(256, 0, 0);
