@@ -44,7 +44,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public static final int SNAPSHOT_STREAM_ID = 1004;
     public static final int REPAIR_STREAM_ID = 1010;
     /** Half a term is in flight at most, so a repair queues little in front of live appends. */
-    public static final int REPAIR_TERM_BYTES = 256 << 10;
+    private static final int REPAIR_TERM_BYTES = 256 << 10;
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
     private static final int PEER_TERM_BYTES = 1 << 16;
     /** Unlike a standby's acknowledgement stream, the local one never carries an entry. */
@@ -294,7 +294,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         {
             if (peer.id() != config.self().id())
             {
-                final String channel = Channels.udp(peer.endpoint(), config.walMtuBytes(), REPAIR_TERM_BYTES);
+                final String channel = repairChannel(peer.endpoint(), config);
                 agent.addPeer(peer.id(), openToPeer(repairStreams, peer, channel, REPAIR_STREAM_ID));
             }
         }
@@ -353,6 +353,14 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private String ipc()
     {
         return ipc(config.walTermBytes());
+    }
+
+    /** Returns the channel of a repair stream. Aeron refuses an MTU above the longest message that the term length allows. */
+    public static String repairChannel(final String endpoint, final NodeConfig config)
+    {
+        final int mtuBytesMax = FrameDescriptor.computeMaxMessageLength(REPAIR_TERM_BYTES);
+
+        return Channels.udp(endpoint, Math.min(config.walMtuBytes(), mtuBytesMax), REPAIR_TERM_BYTES);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.belay.node.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.aeron.ChannelUri;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
 import io.belay.node.ConfigText;
@@ -39,6 +40,15 @@ class LinkMtuTest
     void shouldRaiseOnlyTheDefaultOverLoopbackWithASharedDriver(final String key, final String value, final int expected)
     {
         assertEquals(expected, LinkMtu.of(new ConfigText().with(key, value).read()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1408,1408", "32768,32768", "65440,32768"})
+    void shouldKeepTheRepairStreamWithinWhatItsTermAllows(final String configured, final String expected)
+    {
+        final NodeConfig config = new ConfigText().with("belay.wal.mtu", configured).read();
+
+        assertEquals(expected, ChannelUri.parse(NodeStreams.repairChannel("127.0.0.1:9002", config)).get("mtu"));
     }
 
     /** The size is configured, because its default depends on the interfaces of the machine. */

@@ -83,7 +83,7 @@ public final class PeerEntrySource implements EntrySource, AutoCloseable
         final Map<Integer, OutboundStream> peers = new TreeMap<>();
         config.nodes().values().stream().filter((node) -> node.id() != config.self().id()).forEach((peer) ->
         {
-            final String channel = Channels.udp(peer.endpoint(), config.walMtuBytes(), NodeStreams.REPAIR_TERM_BYTES);
+            final String channel = NodeStreams.repairChannel(peer.endpoint(), config);
             try
             {
                 peers.put(peer.id(), streams.outbound(channel, NodeStreams.REPAIR_STREAM_ID));
