@@ -1,10 +1,10 @@
 package io.belay.architecture;
 
-import com.tngtech.archunit.core.domain.JavaClasses;
-
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
 
 /** Finds the classes that resolve host names. A lookup blocks its thread for up to 30 s if the name service is down. */
 final class NameLookups
@@ -12,6 +12,8 @@ final class NameLookups
     /** These classes resolve names on a dedicated thread, or during start-up. */
     static final Set<String> ALLOWED = Set.of(
         "io.belay.bench.command.HostAndPort",
+        "io.belay.bench.floor.NioPair",
+        "io.belay.bench.floor.NioStandby",
         "io.belay.bench.process.LocalCluster",
         "io.belay.cli.doctor.DoctorCommand",
         "io.belay.cli.redis.RedisSettings",

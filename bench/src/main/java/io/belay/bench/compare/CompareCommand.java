@@ -127,7 +127,7 @@ public final class CompareCommand extends GoalBenchmark
         try (ReplicaNetwork network = new ReplicaNetwork(mtu))
         {
             compare(found, network);
-            found.screen().line(LinkCheck.SETTING + ": " + network.text());
+            found.screen().line(Goals.LINK + ": " + network.text());
         }
 
         if (null != baseline)

@@ -22,8 +22,6 @@ import io.belay.bench.result.Measurement;
  */
 final class LinkCheck extends ForwardingSystem
 {
-    /** The setting in a report that describes the network. */
-    static final String SETTING = "link";
     /** Suffixes of a system's name, for the metrics of its turns with {@link Goals#IN_FLIGHT} requests in flight. */
     static final String PACKET_BYTES = ".link.packet.bytes";
     static final String PACKETS = ".link.packets";
@@ -36,7 +34,7 @@ final class LinkCheck extends ForwardingSystem
     {
         super(system);
         this.network = network;
-        report(SETTING, network.text());
+        report(Goals.LINK, network.text());
     }
 
     @Override

@@ -3,8 +3,10 @@ package io.belay.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.belay.bench.result.BenchFile;
@@ -22,6 +24,9 @@ final class RunDifference
 {
     /** Bytes per append. The smallest object takes 16 bytes, so a smaller difference means one allocation in many appends. */
     private static final double ALLOCATED_NEGLIGIBLE = 0.5;
+    /** The packets and journal files of a comparison describe its conditions. Neither more nor fewer of them is worse. */
+    private static final Pattern CONDITION =
+        Pattern.compile(".+\\.(link\\.packet.*|files\\.(reused|from\\.pool|zero\\.filled|allocated))");
 
     private final Run base;
     private final Run now;
@@ -158,7 +163,7 @@ final class RunDifference
         final Map<String, List<Figure>> after = byName(now.file());
         before.forEach((name, figures) ->
         {
-            if (after.containsKey(name) && !name.startsWith(Goals.CLUSTER_PREFIX))
+            if (after.containsKey(name) && !name.startsWith(Goals.CLUSTER_PREFIX) && !CONDITION.matcher(name).matches())
             {
                 final String unit = figures.get(0).unit();
                 changes.add(new MetricChange(name, unit,
@@ -180,9 +185,20 @@ final class RunDifference
             EnvironmentDifferences.CPUS, "the base", base.file().environment(), "the new run", now.file().environment());
     }
 
+    private static List<String> links(final Run run)
+    {
+        return run.file().settings().values().stream().filter(Objects::nonNull).map((settings) -> settings.get(Goals.LINK))
+            .filter(Objects::nonNull).distinct().toList();
+    }
+
     private void addRemarks()
     {
         remarks.addAll(cpuDifferences());
+        if (!links(base).equals(links(now)))
+        {
+            remarks.add("The runs used different networks, which changes their results: see the setting 'link' in each. A run " +
+                "without it used loopback with 64 KiB datagrams, and no retention.");
+        }
         if (isRelative)
         {
             remarks.add("Latencies are ratios to the floor of the same round (x floor). Rates are responses per p50 of the " +

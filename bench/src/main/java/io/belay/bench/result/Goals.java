@@ -37,6 +37,8 @@ public final class Goals
     public static final String NO_RETENTION = "belay-no-retention";
     /** System name: Belay with the profile and the thread layout that are the default on four or more CPUs. */
     public static final String DEDICATED = "belay-dedicated";
+    /** The setting of a system that describes the network between its replicas. */
+    public static final String LINK = "link";
     /** The number of requests in flight to which most goals apply. */
     public static final int IN_FLIGHT = 256;
     /** The number of requests in flight at which the disk is the limit. */

@@ -1,5 +1,9 @@
 package io.belay.bench.report;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -7,18 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 import io.belay.bench.result.BenchFile;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.result.Goals;
 import io.belay.bench.result.Load;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class CheckCommandTest
 {
@@ -30,6 +32,29 @@ class CheckCommandTest
 
     @TempDir
     private Path folder;
+
+    @Test
+    void shouldNotTakeMorePacketsOrReusedFilesForARegression() throws IOException
+    {
+        final BenchFile run = belay(100_000, 1000).file("compare", 1, false);
+        for (final String name : List.of("belay.link.packets", "belay.link.packet.bytes", "belay.files.reused"))
+        {
+            assertEquals(0, check(
+                writeFigure("base", new BenchFile.Figure(name, 1, 10, "", name), run),
+                writeFigure("now", new BenchFile.Figure(name, 1, 20, "", name), run)), name);
+        }
+    }
+
+    @Test
+    void shouldSayThatTheRunsUsedDifferentNetworks()
+    {
+        final BenchFile run = belay(100_000, 1000).file("compare", 1, false);
+        final BenchFile other = new BenchFile(run.schema(), run.command(), run.startedAt(), run.profile(), 1, false,
+            run.environment(), Map.of("belay", Map.of(Goals.LINK, "loopback")), run.measurements(), List.of(), List.of());
+
+        assertTrue(new RunDifference(run, other).remarks().toString().contains("different networks"));
+        assertFalse(new RunDifference(other, other).remarks().toString().contains("different networks"));
+    }
 
     @Test
     void shouldRefuseToCompareWithNothing() throws IOException
