@@ -140,7 +140,7 @@ class FileReuseTest
         rig.journal.retainFrom(Long.MAX_VALUE);
         rig.idle(0);
         assertEquals(PoolRig.FILES_MAX, rig.files(RETIRED).size());
-        rig.idle(11);
+        rig.idle(0, () -> rig.nowNs += 60_000_000);
         assertEquals(0, rig.files(RETIRED).size());
 
         rig.roll(1);

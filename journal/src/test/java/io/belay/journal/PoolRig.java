@@ -23,11 +23,11 @@ final class PoolRig extends DelegatingDisk implements AutoCloseable
     JournalPool pool;
     long usableBytes = Long.MAX_VALUE;
     long deviceBytes;
+    long nowNs;
     boolean isInPlace = true;
     String failingName = "none";
     private final KernelDisk kernel = new KernelDisk();
     private Path queue;
-    private long nowNs;
 
     static JournalConfig config(final Path directory)
     {

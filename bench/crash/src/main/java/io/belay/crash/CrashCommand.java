@@ -71,6 +71,16 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
             "other settings.")
     private boolean isDefaults;
 
+    @Option(names = "--reuse",
+        description = "Turns retention on, and starts the faults of each round while the nodes overwrite retired files and " +
+            "write on their I/O thread. The summary counts both.")
+    private boolean isReusing;
+
+    @Option(names = "--cpus", paramLabel = "N",
+        description = "Gives nodes and media drivers the default thread layout of a machine with N CPUs. It changes at 4. " +
+            "Default: that of this machine.")
+    private Integer cpus;
+
     @Option(names = "--dir", paramLabel = "DIR",
         description = "Directory for journals and logs. It must be on a disk, and be empty or not exist yet. Default: a new " +
             "temporary directory, which is deleted if no violation is found.")
@@ -165,6 +175,11 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--faults must be at least 1, but is " + faults);
         }
 
+        if (null != cpus && cpus < 1)
+        {
+            throw new ParameterException(spec.commandLine(), "--cpus must be at least 1, but is " + cpus);
+        }
+
         final List<String> kinds = null == only ? List.of() : only;
         for (final String kind : kinds)
         {
@@ -189,7 +204,9 @@ public final class CrashCommand implements SubCommand, Callable<Integer>
             null == directory ? Files.createTempDirectory("belay-crash") : directory,
             null == orders ? null : orders.toAbsolutePath(),
             isKept,
-            isDefaults);
+            isDefaults,
+            isReusing,
+            null == cpus ? 0 : cpus);
     }
 
     private long durationNs()

@@ -127,6 +127,7 @@ final class CrashEnvironment implements AutoCloseable
             case LIBRARY -> FaultLibrary.whyNot();
             case NAMESPACES -> whyNoNamespaces;
             case NFT -> SystemProgram.exists("nft") ? null : "no nft";
+            case WHOLE_JOURNAL -> settings.isReusing() ? "not with --reuse" : null;
             case DRIVER, COORDINATOR, LIVING, CALM -> null;
         };
     }

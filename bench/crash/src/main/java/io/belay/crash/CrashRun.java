@@ -119,7 +119,7 @@ final class CrashRun implements AutoCloseable
         {
             final int number = i;
             final Random random = new Random(seedOf(number));
-            final Round round = new Round(present(random), number, deck, random, () -> isPairDone(number));
+            final Round round = new Round(present(random), number, deck, random, () -> isPairDone(number), tally.writePath());
             roundsLeft--;
             final RoundResult result = round.run();
             tally.add(result);

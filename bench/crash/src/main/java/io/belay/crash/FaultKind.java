@@ -24,6 +24,8 @@ record FaultKind(String name, Injection injection, List<Need> needs)
         /** The media driver runs in a separate process. */
         DRIVER,
         COORDINATOR,
+        /** Retention is off, so that a replaced journal can be checked from its start. */
+        WHOLE_JOURNAL,
         /** All processes of the pair are running. */
         LIVING,
         /** No other fault is active when this one starts. */

@@ -30,7 +30,7 @@ final class Faults
         kind("disk-fail-once", disk(FaultControl.Mode.FAIL_ONCE), Need.LIBRARY, Need.LIVING),
         kind("disk-fail", disk(FaultControl.Mode.FAIL), Need.LIBRARY, Need.LIVING),
         kind("disk-delay", disk(FaultControl.Mode.DELAY), Need.LIBRARY, Need.LIVING),
-        kind("disk-rot", DiskFaults::corrupt, Need.CALM), // The other replica must be intact.
+        kind("disk-rot", DiskFaults::corrupt, Need.WHOLE_JOURNAL, Need.CALM), // The other replica must be intact.
         kind("partition-full", (name, pair, random) -> LinkFaults.partition(name, pair, random, false), Need.NAMESPACES),
         kind("partition-one-way", (name, pair, random) -> LinkFaults.partition(name, pair, random, true), Need.NAMESPACES),
         kind("link-loss", (name, pair, random) -> LinkFaults.disturb(name, pair, random, true), Need.NAMESPACES, Need.NFT),

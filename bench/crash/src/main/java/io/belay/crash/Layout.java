@@ -89,7 +89,7 @@ record Layout(
             0 == random.nextInt(4) ? random.nextInt(RATE_MAX, BUSY_RATE_MAX) : random.nextInt(RATE_MIN, RATE_MAX),
             null == bench.whyNot(FaultKind.Need.VOLUMES) ? kind : null,
             null != bench.namespaces() && Driver.SHARED != driver,
-            !isDefaults && 0 == random.nextInt(5) ? "QUEUE" : "DIRECT",
+            !isDefaults && !bench.settings().isReusing() && 0 == random.nextInt(5) ? "QUEUE" : "DIRECT",
             SURVIVORS.get(random.nextInt(SURVIVORS.size())));
     }
 
@@ -107,7 +107,7 @@ record Layout(
             case NAMESPACES -> isWired;
             case DRIVER -> !driver.isInNode();
             case COORDINATOR -> PeerLossPolicy.ARBITER == survivor;
-            case VOLUMES, LIBRARY, NFT, LIVING, CALM -> true;
+            case VOLUMES, LIBRARY, NFT, WHOLE_JOURNAL, LIVING, CALM -> true;
         };
     }
 

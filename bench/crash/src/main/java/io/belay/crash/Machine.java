@@ -13,6 +13,7 @@ import io.belay.bench.process.RunProcesses;
 import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.internal.JournalPool;
 import io.belay.node.NodeStatus;
 import io.belay.support.child.ChildProcess;
 
@@ -182,6 +183,19 @@ final class Machine implements AutoCloseable
         }
     }
 
+    /** Returns whether the node is known to be ready and to overwrite a retired file. */
+    boolean isInReusedFile()
+    {
+        try
+        {
+            return isNodeReady() && JournalPool.isNewestFileReused(journal());
+        }
+        catch (final IOException ex)
+        {
+            return false; // A fault may have made the disk unreadable.
+        }
+    }
+
     void awaitDriver() throws IOException, InterruptedException
     {
         if (hasDriver() && !driver.awaitReady(READY_TIMEOUT_MS))
@@ -233,12 +247,29 @@ final class Machine implements AutoCloseable
             command.addAll(pair.bench().namespaces().enter(index));
         }
 
-        final String errorFile = "-XX:ErrorFile=" + pair.directory().resolve("log").resolve("crash-of-jvm-%p.log");
-        command.addAll(pair.bench().java().withFlags(List.of(errorFile)).asChild(belay));
+        command.addAll(pair.bench().java().withFlags(jvmFlags(role)).asChild(belay));
         final Path log = pair.directory().resolve("log").resolve(name + "-" + ++starts + "-" + role + ".log");
         pair.note("start " + log.getFileName());
 
         return ChildProcess.start(name + "-" + role, command, ready, log, listener);
+    }
+
+    private List<String> jvmFlags(final String role)
+    {
+        final Settings settings = pair.bench().settings();
+        final List<String> flags = new ArrayList<>();
+        flags.add("-XX:ErrorFile=" + pair.directory().resolve("log").resolve("crash-of-jvm-%p.log"));
+        if (settings.cpus() > 0 && List.of("node", "driver").contains(role))
+        {
+            flags.add("-XX:ActiveProcessorCount=" + settings.cpus());
+        }
+
+        if (settings.isReusing())
+        {
+            flags.add("-Dbelay.test.backlogEntries=2"); // Single entries still take the other path.
+        }
+
+        return flags;
     }
 
     /** Marks the node's exit as expected or already checked, so that its exit status is not reported as a violation. */

@@ -39,6 +39,11 @@ final class NodeConfigFiles
         common = ClusterConfig.pair(endpoint(0, WIRED_PORT), endpoint(1, WIRED_PORT))
             .with("belay.markets", String.join(",", Layout.MARKETS))
             .with("belay.journal.write.mode", layout.writeMode());
+        if (pair.bench().settings().isReusing())
+        {
+            common.with("belay.journal.retention.bytes", "4m");
+        }
+
         switch (layout.survivor())
         {
             case STOP ->

@@ -68,6 +68,7 @@ final class Pair implements AutoCloseable
     private final int[] owners = new int[Layout.MARKETS.size()];
     private ReaderUnderTest follower;
     private CheckedPrefix checked;
+    private CheckedPrefix retired;
     private boolean neededPause;
     private boolean isPaused;
     private boolean isCalm;
@@ -95,6 +96,7 @@ final class Pair implements AutoCloseable
             pair.addTraders(random);
             pair.follower = new ReaderUnderTest(pair, pair.machines.get(random.nextInt(2)));
             pair.checked = pair.nothingChecked();
+            pair.retired = pair.checked;
 
             return pair;
         }
@@ -232,6 +234,22 @@ final class Pair implements AutoCloseable
     void checked(final CheckedPrefix value)
     {
         checked = value;
+    }
+
+    /** Returns the prefix that retention may have deleted. */
+    CheckedPrefix retired()
+    {
+        return retired;
+    }
+
+    void retireChecked()
+    {
+        retired = checked;
+    }
+
+    boolean isInReusedFiles()
+    {
+        return machines.stream().allMatch(Machine::isInReusedFile);
     }
 
     CheckedPrefix nothingChecked()
@@ -423,7 +441,7 @@ final class Pair implements AutoCloseable
         }
     }
 
-    private StuckException stuck(final String text)
+    StuckException stuck(final String text)
     {
         violations.add(Kind.PROCESS, text);
 

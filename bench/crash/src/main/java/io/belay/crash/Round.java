@@ -36,11 +36,13 @@ final class Round
     private final FaultDeck deck;
     private final Random random;
     private final BooleanSupplier isLast;
+    private final WritePathCounts counts;
     private final Deque<Fault> active = new ArrayDeque<>();
     private final List<String> kinds = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
     private final Violations violations = new Violations();
     private boolean isStarting;
+    private boolean isHurried;
 
     /**
      * @param pair   target of the faults.
@@ -48,14 +50,18 @@ final class Round
      * @param deck   source of the fault kinds.
      * @param random source of all random choices.
      * @param isLast evaluated after all faults; true if this is the pair's last round, which checks the complete journals.
+     * @param counts receives how much the nodes have reused files and used the I/O thread.
      */
-    Round(final Pair pair, final int number, final FaultDeck deck, final Random random, final BooleanSupplier isLast)
+    Round(
+        final Pair pair, final int number, final FaultDeck deck, final Random random, final BooleanSupplier isLast,
+        final WritePathCounts counts)
     {
         this.pair = pair;
         this.number = number;
         this.deck = deck;
         this.random = random;
         this.isLast = isLast;
+        this.counts = counts;
     }
 
     RoundResult run() throws IOException, InterruptedException
@@ -71,6 +77,11 @@ final class Round
             pair.wish(History.Instruction.TRADE);
             pair.awaitProgress(STARTED, START_TIMEOUT_MS); // A fault without traffic tests nothing.
             awaitStoredBatches();
+            if (pair.bench().settings().isReusing())
+            {
+                reachReusedFiles();
+            }
+
             injectAll();
             pair.note("restart dead processes");
             pair.restartAll();
@@ -81,7 +92,7 @@ final class Round
             pair.pauseTrading();
             pair.awaitEqual();
             pair.note("check");
-            checkAll();
+            checkAll(isLast.getAsBoolean());
             pair.note("checked");
         }
         catch (final StuckException ex)
@@ -128,6 +139,52 @@ final class Round
         return pair.machine(0).isStoringBatches() && pair.machine(1).isStoringBatches();
     }
 
+    private void reachReusedFiles() throws IOException, InterruptedException, StuckException
+    {
+        final ReuseLoad load = new ReuseLoad(pair);
+        if (!load.hasSnapshots())
+        {
+            pair.awaitResumed();
+            checkAndRetire(load);
+        }
+
+        load.fillFiles();
+        checkAndRetire(load);
+        load.hurryIntoReusedFiles();
+        isHurried = true;
+    }
+
+    private void checkAndRetire(final ReuseLoad load) throws IOException, InterruptedException, StuckException
+    {
+        pair.pauseTrading();
+        pair.awaitEqual();
+        checkAll(false);
+        load.retireChecked();
+    }
+
+    /** Kills and power cuts hit at full speed. During the other faults, that speed could fill the disks. */
+    private Fault inject(final FaultKind kind) throws IOException, InterruptedException, StuckException
+    {
+        if (!kind.name().startsWith("kill-") && !kind.name().startsWith("power-"))
+        {
+            endHurry();
+        }
+
+        final Fault fault = kind.injection().inject(kind.name(), pair, random);
+        endHurry();
+
+        return fault;
+    }
+
+    private void endHurry()
+    {
+        if (isHurried)
+        {
+            pair.wish(History.Instruction.TRADE);
+            isHurried = false;
+        }
+    }
+
     private void injectAll() throws IOException, InterruptedException, StuckException
     {
         for (int left = 1 + random.nextInt(pair.bench().settings().faults()); left > 0 && !isDealtOut(); left--)
@@ -148,11 +205,14 @@ final class Round
             }
 
             final String storedForm = areBothStoringBatches() ? " [stored batches]" : "";
-            final Fault fault = kind.injection().inject(kind.name(), pair, random);
-            faults.add(fault.text() + storedForm);
+            counts.sample(pair);
+            final boolean isReused = pair.isInReusedFiles();
+            final Fault fault = inject(kind);
+            faults.add(fault.text() + storedForm + (isReused ? " [reused files]" : ""));
             if (fault.isDone())
             {
                 kinds.add(kind.name());
+                counts.onFault(kind, isReused);
             }
             else
             {
@@ -264,16 +324,15 @@ final class Round
         violations.addAll(check.violations());
     }
 
-    private void checkAll() throws IOException, InterruptedException
+    private void checkAll(final boolean isThorough) throws IOException, InterruptedException
     {
-        final boolean isThorough = isLast.getAsBoolean();
-        final CheckedPrefix from = isThorough ? pair.nothingChecked() : pair.checked();
+        final CheckedPrefix from = isThorough ? pair.retired() : pair.checked();
         final Machine alpha = pair.machine(0);
         final Machine beta = pair.machine(1);
         final JournalFrames one = JournalFrames.read(alpha.journal(), from.sequences().get(0));
         final JournalFrames other = JournalFrames.read(beta.journal(), from.sequences().get(1));
-        final List<Integer> counts = pair.traders().stream().map((trader) -> trader.history().count()).toList();
-        final CheckedPrefix checked = from.and(counts, one, other);
+        final List<Integer> appendCounts = pair.traders().stream().map((trader) -> trader.history().count()).toList();
+        final CheckedPrefix checked = from.and(appendCounts, one, other);
         final List<Append> appends = pair.appends(from);
         violations.addAll(new HistoryCheck(appends)
             .holds(alpha.name(), one.markets(), pair.doubts())

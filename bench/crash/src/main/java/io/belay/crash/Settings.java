@@ -15,10 +15,12 @@ import java.util.List;
  * @param orders     LOBSTER message file, or null for synthetic events.
  * @param isKept     whether the journals of rounds without a violation are kept.
  * @param isDefaults whether all pairs have the default thread layout and write mode.
+ * @param isReusing  whether faults hit nodes that overwrite retired files and write on their I/O thread.
+ * @param cpus       number of CPUs for which nodes and media drivers choose their defaults, or 0 for those of this machine.
  */
 record Settings(
     int rounds, int faults, long durationNs, long seed, List<String> kinds, Path directory, Path orders, boolean isKept,
-    boolean isDefaults)
+    boolean isDefaults, boolean isReusing, int cpus)
 {
     Settings
     {

@@ -24,6 +24,7 @@ final class Tally
     private final Map<String, Integer> done = new TreeMap<>();
     private final Map<AppendState, Long> fates = new TreeMap<>();
     private final Violations violations = new Violations();
+    private final WritePathCounts writePath = new WritePathCounts();
     private int rounds;
     private int kills;
     private long ms;
@@ -47,6 +48,11 @@ final class Tally
     void add(final List<Append> appends)
     {
         appends.forEach((append) -> fates.merge(append.fate(), 1L, Long::sum));
+    }
+
+    WritePathCounts writePath()
+    {
+        return writePath;
     }
 
     boolean isClean()
@@ -88,6 +94,11 @@ final class Tally
         table.right("done", (name) -> counts.get(name).toString()).width(6).gap(1);
         table.left("", (name) -> skipped.containsKey(name) ? "skipped: " + skipped.get(name) : "");
         final List<String> lines = new ArrayList<>(table.lines().map(String::stripTrailing).toList());
+        if (!writePath.isEmpty())
+        {
+            lines.add(writePath.line());
+        }
+
         lines.add(String.format(Locale.ROOT,
             "seed %d, %,d rounds in %,d s: appends acknowledged %,d, refused %,d, unknown %,d; " +
             "lost %,d, doubled %,d, altered %,d, other violations %,d",
@@ -133,6 +144,11 @@ final class Tally
         }
 
         json.endObject();
+        if (!writePath.isEmpty())
+        {
+            writePath.writeTo(json);
+        }
+
         json.texts("found", violations.lines());
 
         return json.take();

@@ -104,7 +104,8 @@ class FaultDeckTest
     void shouldDrawAKindAsOftenAsItIsNamed()
     {
         final Settings settings =
-            new Settings(1, 1, 1, 1, List.of("kill", "kill-owner", "power-one"), Path.of("unused"), null, false, false);
+            new Settings(
+                1, 1, 1, 1, List.of("kill", "kill-owner", "power-one"), Path.of("unused"), null, false, false, false, 0);
         assertEquals(2, settings.turns("kill-owner"));
         assertEquals(1, settings.turns("kill-both"));
         assertEquals(0, settings.turns("power-both"));

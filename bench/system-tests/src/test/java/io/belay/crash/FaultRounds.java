@@ -26,7 +26,7 @@ final class FaultRounds
     static void assertNothingLost(final Path directory, final List<String> kinds) throws Exception
     {
         final Settings settings = new Settings(
-            ROUNDS, FAULTS_PER_ROUND_MAX, Long.MAX_VALUE, SEED, kinds, directory.resolve("run"), null, false, false);
+            ROUNDS, FAULTS_PER_ROUND_MAX, Long.MAX_VALUE, SEED, kinds, directory.resolve("run"), null, false, false, false, 0);
         final Consumer<String> screen = System.out::println;
         final Tally tally;
         try (CrashRun run = new CrashRun(settings, screen))

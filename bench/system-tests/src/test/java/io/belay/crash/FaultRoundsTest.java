@@ -45,6 +45,7 @@ class FaultRoundsTest
         final Tally tally = new Tally(1, unsupported);
         List.of(injected).forEach((kind) -> tally.done().put(kind, 1));
         FaultRounds.requireAllInjected(
-            new Settings(rounds, 1, 1, 1, List.of("kill-owner", "power-one"), Path.of("unused"), null, false, false), tally);
+            new Settings(rounds, 1, 1, 1, List.of("kill-owner", "power-one"), Path.of("unused"), null, false, false, false, 0),
+            tally);
     }
 }

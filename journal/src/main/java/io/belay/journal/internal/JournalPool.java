@@ -1,8 +1,15 @@
 package io.belay.journal.internal;
 
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.List;
+
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.chronicle.internal.FileOrigin;
 import io.belay.journal.chronicle.internal.FilePool;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.internal.ReusedFile;
 import io.belay.journal.internal.access.JournalParts;
 
 /** A node's view of its journal's {@link FilePool}. The counts are of files started since the journal was opened. Thread-safe. */
@@ -21,6 +28,16 @@ public final class JournalPool
     public static void enable(final ChronicleJournal journal, final int filesMax)
     {
         new JournalPool(journal).pool.enable(journal.directBytes() > 0 ? filesMax : 0);
+    }
+
+    /** Returns whether the newest file in a journal's directory has overwritten a retired one. Opens no other file. */
+    public static boolean isNewestFileReused(final Path directory) throws IOException
+    {
+        final List<Path> files = new JournalPaths(directory).cycleFiles();
+        try (FileChannel channel = files.isEmpty() ? null : FileChannel.open(files.get(files.size() - 1)))
+        {
+            return null != channel && ReusedFile.isMarked(channel);
+        }
     }
 
     public long reusedCount()

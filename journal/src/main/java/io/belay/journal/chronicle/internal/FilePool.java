@@ -58,6 +58,8 @@ public final class FilePool
     private final Map<FileOrigin, AtomicLong> startedCounts = new EnumMap<>(FileOrigin.class);
     private int filesMax;
     private long trimNs;
+    /** A clock for the retired files that stops while the process is suspended, because the writer cannot take them then. */
+    private long runningNs;
     private volatile long fillFromNs;
     private volatile long fileStartNs;
     private volatile boolean isWriterFast;
@@ -139,7 +141,7 @@ public final class FilePool
         if (reusable.remove(cycle.summary().sha256()) && directory.path.equals(cycle.path().getParent()) &&
             retired.count() < filesMax && spareBytes() >= 0)
         {
-            retired.add(cycle, clock.nanoTime() + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
+            retired.add(cycle, runningNs + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
         }
     }
 
@@ -230,8 +232,10 @@ public final class FilePool
 
     private void trim()
     {
-        trimNs = clock.nanoTime();
-        retired.deleteExpired(trimNs);
+        final long nowNs = clock.nanoTime();
+        runningNs += Math.min(nowNs - trimNs, 2 * TRIM_INTERVAL_NS);
+        trimNs = nowNs;
+        retired.deleteExpired(runningNs);
         if (retired.count() > 0 && spareBytes() < 0)
         {
             retired.deleteAll();
