@@ -29,6 +29,8 @@ public final class JournalHousekeeping implements Agent
     /** The result of {@link #doWork()} that tells the caller to continue without a pause. */
     public static final int URGENT = 2;
     private static final int NOT_URGENT = 1;
+    /** Retention gets a turn after this many urgent steps, so that a sealer that never catches up cannot starve it. */
+    private static final int URGENT_STEPS_MAX = 8;
 
     private final CyclePreparer preparer;
     private final FilePool pool;
@@ -43,6 +45,7 @@ public final class JournalHousekeeping implements Agent
     private final Consumer<JournalException> onFailure;
     private final IoRetry sealingRetry;
     private final IoRetry deletionRetry;
+    private int urgentSteps;
     private volatile boolean isStopped;
 
     JournalHousekeeping(
@@ -96,8 +99,15 @@ public final class JournalHousekeeping implements Agent
                 ((sealer.isFollowing() || throttle.isBehind(sealer.doneBytes())) && sealingRetry.attempt(largeSealStep)))
             {
 
+                if (0 == ++urgentSteps % URGENT_STEPS_MAX)
+                {
+                    deletionRetry.attempt(deletionStep);
+                }
+
                 return URGENT;
             }
+
+            urgentSteps = 0;
 
             // Skip zero-filling if the writer will outrun it anyway, because it would only delay the writer's fsyncs.
             final boolean isBusy = throttle.isWriterFaster();

@@ -108,6 +108,59 @@ class FileReuseTest
     }
 
     @Test
+    void shouldNotReuseAFileThatIsOpenedWhileItWaits() throws IOException
+    {
+        rig.roll(2);
+        try (CycleFile file = CycleFile.open(rig.files(RETIRED).get(0)))
+        {
+            assertEquals(1, file.firstSequence());
+            assertOnlyFirstFileIsNotReused(2);
+        }
+    }
+
+    @Test
+    void shouldNotReuseAFileThatWasRetiredWhileTheGuardRefused()
+    {
+        rig.pool.guardReuse(() -> false);
+        rig.roll(2);
+        rig.pool.guardReuse(() -> true);
+        assertOnlyFirstFileIsNotReused(2);
+    }
+
+    @Test
+    void shouldRetireFilesWhileSealingIsBehind()
+    {
+        for (int i = 0; i < 8; i++)
+        {
+            rig.rollOnly();
+        }
+
+        while (1 == rig.journal.firstSequence())
+        {
+            assertEquals(JournalHousekeeping.URGENT, rig.journal.housekeeping().doWork());
+        }
+    }
+
+    @Test
+    void shouldRecoverWhenATornWriteExposesAStaleEndMark() throws IOException
+    {
+        rig.roll(ROLLS_TO_REUSE);
+        append(100, 1000);
+        final long last = rig.journal.durableSequence();
+        final int end = CutDisk.endOffset(rig.journal);
+        append(3, 1000);
+        rig.close();
+        Files.delete(config.directory().resolve("clean-stop"));
+        overwrite(end, ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN).putFloat(0, -2.0f));
+
+        rig.open(config);
+        append(1, 1000);
+        Journals.runHousekeeping(rig.journal);
+        assertEquals(last + 1, Journals.readAll(rig.journal.newReader(rig.journal.firstSequence())));
+        assertEquals(new Verification(0, 0), Verification.of(config.directory()));
+    }
+
+    @Test
     void shouldNotReuseAFileOfAnEarlierProcess() throws IOException
     {
         rig.roll(2);
@@ -140,7 +193,9 @@ class FileReuseTest
         rig.journal.retainFrom(Long.MAX_VALUE);
         rig.idle(0);
         assertEquals(PoolRig.FILES_MAX, rig.files(RETIRED).size());
-        rig.idle(0, () -> rig.nowNs += 60_000_000);
+        rig.idle(3600, () -> rig.nowNs += 160_000_000); // The process was suspended for an hour.
+        assertEquals(PoolRig.FILES_MAX, rig.files(RETIRED).size());
+        rig.idle(0, () -> rig.nowNs += 160_000_000);
         assertEquals(0, rig.files(RETIRED).size());
 
         rig.roll(1);

@@ -14,8 +14,9 @@ import io.belay.wire.MarketId;
  */
 final class ReuseLoad
 {
-    /** Hurried appends have 8 KiB, so these fill about eight files. */
-    private static final int APPENDS = 4_000;
+    /** Hurried appends have 8 KiB, so these fill about six files. */
+    private static final int APPENDS = 3_000;
+    private static final int RETAINED_FILES_MAX = 3;
     private static final long TIMEOUT_MS = 60_000;
 
     private final Pair pair;
@@ -73,8 +74,16 @@ final class ReuseLoad
     /** Starts trading at full speed, and waits until it has reached the retired files. Gives up if they are not reused. */
     void hurryIntoReusedFiles() throws InterruptedException
     {
+        Pair.await(TIMEOUT_MS, () -> pair.machines().stream().allMatch(ReuseLoad::hasRetired)); // Sealing may lag.
         final long countMax = pair.durableCount() + APPENDS;
         pair.wish(History.Instruction.HURRY);
         Pair.await(TIMEOUT_MS, () -> pair.isInReusedFiles() || pair.durableCount() > countMax);
+    }
+
+    private static boolean hasRetired(final Machine machine)
+    {
+        final String[] names = machine.journal().resolve("queue").toFile().list((directory, name) -> name.endsWith(".cq4"));
+
+        return null != names && names.length <= RETAINED_FILES_MAX;
     }
 }

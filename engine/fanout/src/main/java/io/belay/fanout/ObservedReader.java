@@ -163,13 +163,32 @@ public record ObservedReader(
      */
     public static List<ObservedReader> withoutBatchSupport(final Path driverDirectory) throws IOException
     {
+        return olderThan(driverDirectory, ReaderStatusFile.READS_BATCHES);
+    }
+
+    /** Returns whether all readers of a machine's nodes, running or named, are known to support reused journal files. */
+    public static boolean allSupportReusedFiles(final Path driverDirectory)
+    {
+        try
+        {
+            return olderThan(driverDirectory, ReaderStatusFile.READS_REUSED_FILES).stream()
+                .noneMatch((reader) -> reader.nodeId >= 0 && (reader.isAlive || !reader.name.isEmpty()));
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
+    private static List<ObservedReader> olderThan(final Path driverDirectory, final byte level) throws IOException
+    {
         final List<ObservedReader> readers = new ArrayList<>();
         for (final Path file : files(driverDirectory))
         {
             try
             {
                 final UnsafeBuffer header = read(file, 0);
-                if (null != header && 0 == header.getByte(ReaderStatusFile.READS_BATCHES_OFFSET))
+                if (null != header && Byte.toUnsignedInt(header.getByte(ReaderStatusFile.READS_BATCHES_OFFSET)) < level)
                 {
                     Optional.ofNullable(decode(header, file)).ifPresent(readers::add);
                 }

@@ -43,8 +43,11 @@ final class ReaderStatusFile
     static final int RATE_OFFSET = 48;
     static final int RECONNECTS_OFFSET = 56;
     static final int START_OFFSET = 64;
-    /** A byte that is 1 if the reader can read stored batches. Earlier versions leave it 0. */
+    /** A byte that says which journal files the reader supports. Versions without stored batches leave it 0. */
     static final int READS_BATCHES_OFFSET = 96;
+    static final byte READS_BATCHES = 1;
+    /** Includes {@link #READS_BATCHES}. */
+    static final byte READS_REUSED_FILES = 2;
 
     /** A byte that says what the reader needs in order to continue: one of the following values. */
     static final int NEEDS_OFFSET = 97;

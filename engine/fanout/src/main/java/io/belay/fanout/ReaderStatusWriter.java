@@ -90,7 +90,7 @@ final class ReaderStatusWriter implements AutoCloseable
         buffer.putLong(ReaderStatusFile.PID_OFFSET, ProcessHandle.current().pid(), LITTLE_ENDIAN);
         buffer.putLong(ReaderStatusFile.NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(ReaderStatusFile.START_OFFSET, System.nanoTime(), LITTLE_ENDIAN);
-        buffer.putByte(ReaderStatusFile.READS_BATCHES_OFFSET, (byte)1);
+        buffer.putByte(ReaderStatusFile.READS_BATCHES_OFFSET, ReaderStatusFile.READS_REUSED_FILES);
         buffer.putByte(ReaderStatusFile.NEEDS_OFFSET, ReaderStatusFile.NEEDS_NEXT_FRAME);
         ReaderStatusFile.putText(buffer, ReaderStatusFile.NAME_OFFSET, ReaderStatusFile.ERROR_OFFSET, name);
 

@@ -53,6 +53,21 @@ class ReaderStatusWriterTest
     }
 
     @Test
+    void shouldAllowReusedFilesOnlyIfEveryReaderSupportsThem() throws IOException
+    {
+        assertFalse(ObservedReader.allSupportReusedFiles(directory.resolve("missing")));
+        take("risk", 3).close();
+        assertTrue(ObservedReader.allSupportReusedFiles(directory));
+
+        final Path file = directory.resolve(ReaderStatusFile.nameOf("risk"));
+        final byte[] bytes = Files.readAllBytes(file);
+        bytes[ReaderStatusFile.READS_BATCHES_OFFSET] = 1; // As release 0.3.0 writes it.
+        Files.write(file, bytes);
+        assertFalse(ObservedReader.allSupportReusedFiles(directory));
+        assertEquals(List.of(), ObservedReader.withoutBatchSupport(directory));
+    }
+
+    @Test
     void shouldReadNoPositionFromGarbage() throws IOException
     {
         Files.createDirectory(directory.resolve("belay-reader-folder.row"));

@@ -255,8 +255,9 @@ public final class CycleReader implements JournalReader
     private boolean retryInvalidRecord()
     {
         // If the file was truncated, even its header can no longer be read.
-        final CycleCursor.Step again = cursor.mayBeInFlight() && null == source.after(file.cycle()) ?
-            source.reread(cursor) : CycleCursor.Step.DEFECT;
+        // If a later file exists, a write that was in progress has ended since, so a second read is conclusive.
+        final CycleCursor.Step again = !cursor.mayBeInFlight() ? CycleCursor.Step.DEFECT :
+            null == source.after(file.cycle()) ? source.reread(cursor) : cursor.next();
         if (CycleCursor.Step.DEFECT == again)
         {
             throw corrupt(cursor.defect(), cursor.offset());

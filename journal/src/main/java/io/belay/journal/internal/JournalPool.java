@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.chronicle.internal.FileOrigin;
@@ -38,6 +39,12 @@ public final class JournalPool
         {
             return null != channel && ReusedFile.isMarked(channel);
         }
+    }
+
+    /** See {@link FilePool#guardReuse}. */
+    public void guardReuse(final BooleanSupplier guard)
+    {
+        pool.guardReuse(guard);
     }
 
     public long reusedCount()

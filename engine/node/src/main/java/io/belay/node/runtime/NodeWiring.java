@@ -20,6 +20,7 @@ import io.belay.coordination.server.CoordinatorLog;
 import io.belay.coordination.server.CoordinatorQuorumMonitor;
 import io.belay.driver.LinkConfig;
 import io.belay.fanout.LiveLogWriter;
+import io.belay.fanout.ObservedReader;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.HousekeepingIdleStrategy;
@@ -319,6 +320,8 @@ public final class NodeWiring implements AutoCloseable
     {
         JournalPool.enable(journal, config.poolFiles());
         final JournalPool pool = new JournalPool(journal);
+        final Path driverDirectory = Path.of(aeronStreams.aeron().context().aeronDirectoryName());
+        pool.guardReuse(() -> ObservedReader.allSupportReusedFiles(driverDirectory));
         journalGauges.add(() -> gauges.pool(pool));
     }
 

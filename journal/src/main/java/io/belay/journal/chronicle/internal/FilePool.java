@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -34,7 +35,7 @@ public final class FilePool
 
     /** The time that housekeeping takes to zero-fill one byte of the next file during appends: about 6 MB/s. */
     private static final long ZERO_FILL_NS_PER_BYTE = 160;
-    private static final long RETIRED_WAIT_NS_MIN = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETIRED_WAIT_NS_MIN = TimeUnit.MINUTES.toNanos(1);
     /** A process that ends within this time fills no pool unless it has needed one. */
     private static final long FILL_DELAY_NS = TimeUnit.MINUTES.toNanos(5);
     private static final long TRIM_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -56,6 +57,7 @@ public final class FilePool
     /** The digests of the sealed files that may be reused. A repair that changes a file changes its digest. */
     private final Set<Sha256> reusable = new HashSet<>();
     private final Map<FileOrigin, AtomicLong> startedCounts = new EnumMap<>(FileOrigin.class);
+    private BooleanSupplier reuseGuard = () -> true;
     private int filesMax;
     private long trimNs;
     /** A clock for the retired files that stops while the process is suspended, because the writer cannot take them then. */
@@ -119,6 +121,12 @@ public final class FilePool
         trimZeroedTo(filesMax);
     }
 
+    /** Sets a further condition for reuse. It is evaluated on the housekeeping thread whenever a file is retired. */
+    public synchronized void guardReuse(final BooleanSupplier guard)
+    {
+        reuseGuard = guard;
+    }
+
     /** Returns whether retired files are reused. An age limit rules that out, because it promises when frames are gone. */
     public synchronized boolean isReusing()
     {
@@ -138,8 +146,12 @@ public final class FilePool
     /** Takes a file that retention is about to delete, if it can be reused. */
     public synchronized void offer(final Cycle cycle)
     {
-        if (reusable.remove(cycle.summary().sha256()) && directory.path.equals(cycle.path().getParent()) &&
-            retired.count() < filesMax && spareBytes() >= 0)
+        final boolean isReusable = reusable.remove(cycle.summary().sha256()) && directory.path.equals(cycle.path().getParent());
+        if (isReusable && !reuseGuard.getAsBoolean())
+        {
+            retired.deleteAll();
+        }
+        else if (isReusable && retired.count() < filesMax && spareBytes() >= 0)
         {
             retired.add(cycle, runningNs + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
         }

@@ -40,7 +40,7 @@ final class RetiredFiles
         return files.size();
     }
 
-    /** Takes a file out of the journal, unless it cannot be renamed. If this throws, the file is deleted. */
+    /** Takes a file out of the journal, unless it cannot be renamed. If this throws, the file is not kept. */
     void add(final Cycle cycle, final long deadlineNs)
     {
         final Path path = directory.path.resolve(CycleName.of(cycle.cycle()) + SUFFIX);
@@ -50,6 +50,8 @@ final class RetiredFiles
             {
                 // Otherwise a power failure could leave the old name on a file without a header, which counts as a loss.
                 directory.disk.fsyncDirectory(directory.path);
+                // Loads the native code while no roll waits for it. The result is premature: the scrubber closes the file soon.
+                directory.disk.isUnshared(path);
                 files.add(new Retired(path, (int)cycle.summary().bytesLength(), deadlineNs));
             }
         }

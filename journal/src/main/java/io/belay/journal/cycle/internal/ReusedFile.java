@@ -22,6 +22,8 @@ public final class ReusedFile
     public static final int MARK_LENGTH = 16;
 
     private static final String MARK = "BELAY REUSED CQ4";
+    /** The length of a preallocated file is a multiple of a quarter of a page. */
+    private static final int LENGTH_UNIT = 1024;
 
     private ReusedFile()
     {
@@ -35,6 +37,11 @@ public final class ReusedFile
     /** Returns whether a file ends with the mark. The channel must not use direct I/O. */
     public static boolean isMarked(final FileChannel channel) throws IOException
     {
+        if (0 != channel.size() % LENGTH_UNIT)
+        {
+            return false; // A recovered or repaired file, whose last sector the caller may not need.
+        }
+
         final ByteBuffer last = ByteBuffer.allocate(MARK_LENGTH);
         channel.read(last, Math.max(0, channel.size() - MARK_LENGTH));
 
