@@ -27,6 +27,9 @@ public final class Features
     /** EntryBundle, between owner and replica. */
     public static final long ENTRY_BUNDLE = 1L << 6;
 
+    /** OutcomeRange alone, between client and node. Unlike {@link #APPEND_BATCH}, it does not lead to stored batches. */
+    public static final long OUTCOME_RANGE = 1L << 7;
+
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
     /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */

@@ -153,7 +153,7 @@ public final class FrameBatch
         return length() - FRAMES_OFFSET + count * (Entry.FRAME_BYTES_OFFSET - FRAME_HEADER_LENGTH);
     }
 
-    /** Returns whether a journal may store the batch as one record, which is the case if the client has agreed to it. */
+    /** Returns whether a journal may store the batch as one record, which is the case if the client requested batching. */
     public boolean isCompact()
     {
         return 0 != buffer.getByte(offset + COMPACT_OFFSET);

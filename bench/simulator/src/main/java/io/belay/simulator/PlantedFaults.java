@@ -577,8 +577,8 @@ final class PlantedFaults
                 "    return null;\n" +
                 "if (Remembered.NEW != remembered)")),
         fault("deduplicate-only-the-start-of-a-batch", "R15: every frame of a batch is deduplicated", Mix.BATCHES, 36,
-            edit("ClientWindows", "if (isAscending && !mayEvict", "if (count < 0 && !mayEvict"),
-            edit("ClientWindows", "while (batch.next())", "if (batch.next())")),
+            edit("FrameRing", "i < 2 && batch.next()", "i < 1 && batch.next()"),
+            edit("FrameRing", "tail.skip(count);", "")),
         fault("store-a-corrupt-batch", "S8: a batch is verified before it is expanded", Mix.BATCHES, 36,
             edit("ReplicaCore", "if (!crc.matches(buffer, offset, length))",
                 "if (1 == count && !crc.matches(buffer, offset, length))")),

@@ -34,14 +34,8 @@ final class Session implements ResponseAdapter.Listener
     /** The timeout for opening a remote session. No local driver counter shows that a remote node has died before responding. */
     private static final long REMOTE_OPEN_TIMEOUT_NS = 3_000_000_000L;
 
-    /** An append counts as pipelined if at least this many others are in flight. */
+    /** A client that does not batch asks for outcome ranges once an append finds this many others in flight. */
     static final int PIPELINED_IN_FLIGHT_MIN = 16;
-
-    /**
-     * The number of pipelined appends after which a client that does not batch asks for outcome ranges and stored batches. The
-     * nodes then end their journal files early to change the format, which a light load would not repay.
-     */
-    static final int PIPELINED_APPENDS_MIN = 65_536;
 
     private final NodeConnection connection;
     private final ResponseStreamMonitor source;
@@ -55,8 +49,6 @@ final class Session implements ResponseAdapter.Listener
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
     private boolean isEarlyAckRequestPending;
-    private boolean isBatching;
-    private long pipelinedCount;
     private long wantedFeatures;
     /** The features that both sides support, but that have not been announced to the node yet. */
     private long pendingFeatures;
@@ -130,8 +122,7 @@ final class Session implements ResponseAdapter.Listener
         {
             isInOrder = context.resendBufferLength > 0;
             isEarlyAckRequestPending = null != context.heldHandler;
-            isBatching = context.isBatching;
-            wantedFeatures = isBatching ? Features.APPEND_BATCH : 0;
+            wantedFeatures = context.isBatching ? Features.APPEND_BATCH : 0;
             final long correlationId = pendingResponse.beginRequest();
             openingNs = clock.nanoTime();
             openingId = trySend(() -> isRemote() ?
@@ -187,9 +178,9 @@ final class Session implements ResponseAdapter.Listener
     /** Records an append that was sent while the given number of others were in flight. */
     void onAppended(final int inFlightCount)
     {
-        if (!hasProbed && inFlightCount >= PIPELINED_IN_FLIGHT_MIN && ++pipelinedCount >= PIPELINED_APPENDS_MIN)
+        if (!hasProbed && inFlightCount >= PIPELINED_IN_FLIGHT_MIN)
         {
-            wantedFeatures = Features.APPEND_BATCH;
+            wantedFeatures |= Features.OUTCOME_RANGE;
             probeFeatures();
         }
     }
@@ -223,7 +214,7 @@ final class Session implements ResponseAdapter.Listener
     {
         if (trySend(() -> requests.features(id, pendingFeatures)))
         {
-            if (isBatching && Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
+            if (Features.has(pendingFeatures, Features.APPEND_BATCH) && null == requests.batcher())
             {
                 requests.enableBatches(id);
             }

@@ -240,19 +240,15 @@ class BatchingTest
     }
 
     @Test
-    void shouldAskForRangesUnderASustainedLoadButStillSendEachAppendImmediately()
+    void shouldAskForRangesWithManyInFlightButStillSendEachAppendImmediately()
     {
         rig.context.window(1024);
+        node.features = -1L;
         final Market market = rig.connect().market();
-        node.answersAtOnce = true;
-        int count = 0;
-        for (int pipelined = 0; pipelined < Session.PIPELINED_APPENDS_MIN; pipelined += 64)
+        final int count = Session.PIPELINED_IN_FLIGHT_MIN + 1;
+        for (int i = 0; i < count; i++)
         {
-            rig.pollFor(1);
-            for (int i = 0; i < Session.PIPELINED_IN_FLIGHT_MIN + 64; i++, count++)
-            {
-                rig.append(market, 1);
-            }
+            rig.append(market, 1);
         }
 
         market.claim(1);
@@ -265,7 +261,7 @@ class BatchingTest
         rig.append(market, 1);
         rig.append(market, 1);
         assertReceived(count + 2);
-        assertEquals(List.of(Features.APPEND_BATCH), node.clientFeatures);
+        assertEquals(List.of(Features.OUTCOME_RANGE), node.clientFeatures);
         assertEquals(List.of(), node.batches);
     }
 

@@ -6,11 +6,13 @@ import io.belay.sbe.client.OpenRemoteSessionEncoder;
 import io.belay.sbe.wal.HeartbeatDecoder;
 import io.belay.sbe.wal.ReplicaHeartbeatEncoder;
 import io.belay.wire.Entry;
+import io.belay.wire.Features;
 import io.belay.wire.FrameBatch;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -85,6 +87,21 @@ class BatchTest
         assertStored("1:a");
         assertEquals(
             List.of("2 REFUSED FRAME_TOO_LONG", "3 REFUSED OUT_OF_TURN", "4 REFUSED OUT_OF_TURN", "1 DURABLE"), cluster.outcomes);
+    }
+
+    @Test
+    void shouldSendRangesButStoreSingleFramesForAClientThatOnlyAcceptsRanges()
+    {
+        cluster.announce(Features.OUTCOME_RANGE);
+        final Pipe.Receiver wal = cluster.wal.listen(null);
+        List.of("a", "b", "c").forEach(cluster::append);
+        cluster.run(5);
+
+        final List<Boolean> compactFlags = new ArrayList<>();
+        wal.poll((buffer, offset, length, sourceId) -> FrameBatch.TEMPLATE_ID != Entry.templateId(buffer, offset) ||
+            compactFlags.add(new FrameBatch().wrap(buffer, offset).isCompact()), Integer.MAX_VALUE);
+        assertEquals(List.of(false), compactFlags);
+        assertEquals(List.of("1-3 DURABLE"), cluster.outcomes);
     }
 
     @Test

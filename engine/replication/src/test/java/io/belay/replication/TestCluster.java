@@ -232,7 +232,12 @@ public final class TestCluster
 
     public void requestBatches()
     {
-        requests.features(sessionId, Features.APPEND_BATCH);
+        announce(Features.APPEND_BATCH);
+    }
+
+    public void announce(final long features)
+    {
+        requests.features(sessionId, features);
         step();
     }
 

@@ -253,6 +253,7 @@ public final class ClientRequests
         if (null != session)
         {
             session.usesBatches = Features.has(features, Features.APPEND_BATCH);
+            session.acceptsRanges = session.usesBatches || Features.has(features, Features.OUTCOME_RANGE);
         }
     }
 

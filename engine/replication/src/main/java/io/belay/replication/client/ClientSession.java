@@ -44,8 +44,9 @@ public final class ClientSession
     private final LongHashSet usedByOthers = new LongHashSet();
     /** Whether the client has requested early acknowledgements. */
     boolean wantsEarlyAcks;
-    /** Whether the client has requested batches, and therefore supports outcome ranges. */
+    /** Whether the client has requested batches, each of which a journal may then store as one record. */
     boolean usesBatches;
+    boolean acceptsRanges;
     boolean isStuck;
     long stuckSinceNs;
     private int nextOwnerNodeId;

@@ -209,7 +209,7 @@ public final class OutcomeSender
     {
         final long position = pending.firstPosition();
         final ClientSession session = pending.session(position);
-        final int count = null != session && session.usesBatches ?
+        final int count = null != session && session.acceptsRanges ?
             pending.rangeLength(Math.min(committedPosition, position + ClientPublisher.RANGE_LENGTH_MAX - 1)) : 1;
         assert position + count - 1 <= committedPosition :
             "position " + (position + count - 1) + " is being acknowledged, but the committed position is " + committedPosition;
