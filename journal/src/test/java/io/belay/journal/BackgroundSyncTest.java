@@ -1,5 +1,6 @@
 package io.belay.journal;
 
+import io.belay.journal.ChronicleJournal.IoThreadSync;
 import io.belay.journal.disk.MachineClock;
 import io.belay.journal.disk.WriteThroughFile;
 import io.belay.journal.internal.access.BackgroundSync;
@@ -26,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-import static io.belay.journal.IoThreadSync.BACKLOG_ENTRIES;
+import static io.belay.journal.ChronicleJournal.IoThreadSync.BACKLOG_ENTRIES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -45,6 +46,7 @@ class BackgroundSyncTest
     private volatile Thread ioThread;
     private volatile Throwable nextFailure;
     private volatile long nowNs;
+    private volatile long endOfLastWrite;
     @TempDir
     private Path directory;
     @TempDir
@@ -73,6 +75,7 @@ class BackgroundSyncTest
                 throw error;
             }
 
+            endOfLastWrite = offset + bytes.remaining();
             super.writeThrough(file, bytes, offset);
             writesInProgress.decrementAndGet();
         }
@@ -176,7 +179,7 @@ class BackgroundSyncTest
     @Test
     void shouldWaitForTheWriteInARollAndLeaveTheNewFilesFirstFsyncToTheWriter() throws Exception
     {
-        while (journal.durableBytes() < 5 << 19)
+        while (endOfLastWrite < 5 << 19)
         {
             Journals.append(journal, frames, 8, 30_000);
             journal.sync();
@@ -196,7 +199,7 @@ class BackgroundSyncTest
         startBacklog();
         append(BACKLOG_ENTRIES);
         finishWrite();
-        final int endOfFirstWrite = journal.durableBytes();
+        final long endOfFirstWrite = endOfLastWrite;
         assertTrue(background.start());
         finishWrite();
 
@@ -210,7 +213,7 @@ class BackgroundSyncTest
         try (FileChannel file =
             FileChannel.open(image.resolve(directory.relativize(journal.cycles().get(0).path())), StandardOpenOption.WRITE))
         {
-            file.write(ByteBuffer.allocate(512), endOfFirstWrite - 4096);
+            file.write(ByteBuffer.allocate(512), endOfFirstWrite - 8192);
         }
 
         assertThrows(CorruptJournalException.class, () -> journals.open(image).close());
