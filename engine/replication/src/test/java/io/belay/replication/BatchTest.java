@@ -105,6 +105,43 @@ class BatchTest
     }
 
     @Test
+    void shouldAdmitAppendsThatWereCollectedOverSeveralPollsAsOneBatch()
+    {
+        collect("a", "b", "c");
+        final Pipe.Receiver wal = cluster.wal.listen(null);
+        cluster.owner.collectsAppends(false);
+
+        assertStored("1:a", "2:b", "3:c");
+        final List<Integer> counts = new ArrayList<>();
+        wal.poll((buffer, offset, length, sourceId) -> FrameBatch.TEMPLATE_ID != Entry.templateId(buffer, offset) ||
+            counts.add(FrameBatch.count(buffer, offset)), Integer.MAX_VALUE);
+        assertEquals(List.of(3), counts);
+    }
+
+    @Test
+    void shouldNotLetARetryOrTheEndOfASessionOvertakeCollectedAppends()
+    {
+        collect("a", "b");
+        cluster.retry(2, "b");
+        cluster.append("c");
+        cluster.closeSession();
+
+        assertStored("1:a", "2:b", "3:c");
+    }
+
+    private void collect(final String... texts)
+    {
+        cluster.owner.collectsAppends(true);
+        for (final String text : texts)
+        {
+            cluster.append(text);
+            cluster.step();
+        }
+
+        assertStored();
+    }
+
+    @Test
     void shouldRefuseAppendsExceedingWindow()
     {
         cluster.requestBatches();
