@@ -43,7 +43,7 @@ class LinkMtuTest
     }
 
     @ParameterizedTest
-    @CsvSource({"1408,1408", "32768,32768", "65440,32768"})
+    @CsvSource({"1408,1408", "32768,32k", "65440,32k"})
     void shouldKeepTheRepairStreamWithinWhatItsTermAllows(final String configured, final String expected)
     {
         final NodeConfig config = new ConfigText().with("belay.wal.mtu", configured).read();
