@@ -82,7 +82,7 @@ final class SteadyJournals extends ForwardingSystem
         if (State.POOL_FILLED == state)
         {
             // A node fills its pool only after a load has needed it.
-            loadUntil(() -> least(NodeField.FILES_ALLOCATED) > 2);
+            loadUntil(() -> least(NodeField.FILES_ALLOCATED) > 0);
             awaitPool();
             final long before = least(NodeField.FILES_FROM_POOL);
             loadUntil(() -> least(NodeField.FILES_FROM_POOL) > before);
