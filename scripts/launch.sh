@@ -130,6 +130,7 @@ launch()
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" CLASS_ARCHIVE= ;;
     esac
     case "${1:-} ${2:-}" in
+        "demo --kv" | "demo --engine" | "demo --pull" | "demo --cold"*) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         "files run") NICE="nice -n 10" ;; # The node has priority.
         "files add") COMPILERS="$COMPILERS -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=500000 \
             -XX:Tier4BackEdgeThreshold=5000000" ;;

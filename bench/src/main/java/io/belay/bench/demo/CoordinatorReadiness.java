@@ -20,7 +20,8 @@ import io.belay.support.thread.Daemons;
 final class CoordinatorReadiness
 {
     private static final long LEADER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long POLL_INTERVAL_MS = 100;
+    /** Each query makes all coordinators append, fsync and poll, which takes CPU time from the processes that are starting. */
+    private static final long POLL_INTERVAL_MS = 400;
     private static final long AWAIT_INTERVAL_MS = 10;
     private static final long STALL_TIMEOUT_S = 60;
     private static final long UNKNOWN_POSITION = -1;

@@ -39,7 +39,7 @@ final class ShardsDemo extends Demo
     /** The hot shard is split in the middle of the hot accounts. */
     private static final int SPLIT_ACCOUNT = (Transfer.FIRST_HOT_ACCOUNT + Transfer.ACCOUNT_COUNT) / 2;
     /** The number of transfers to wait for after each step. */
-    private static final int TRANSFERS_PER_STEP = 100;
+    private static final int TRANSFERS_PER_STEP = 50;
     private static final int HEAT_MINUTES = 3;
 
     private final CoordinatorReadiness coordinators;
@@ -86,9 +86,6 @@ final class ShardsDemo extends Demo
                 pair.get(0), cluster.process(pair.get(0)).pid(), pair.get(1), cluster.process(pair.get(1)).pid()));
         }
 
-        // On a small machine, the start of four more JVMs would make the coordinators repeat their first election.
-        coordinators.start();
-        coordinators.await();
         cluster.startStores(nodes);
         screen.result("store", true, "one 'belay kv serve' for each node, which stores only that node's shards");
     }
@@ -169,14 +166,16 @@ final class ShardsDemo extends Demo
         screen.step("clients", text("3 processes transfer amounts, mostly from %s to %s, and one of them times out after " +
             "%d ms; an auditor adds up all accounts", Transfer.accountKey(Transfer.FIRST_HOT_ACCOUNT),
             Transfer.accountKey(Transfer.ACCOUNT_COUNT - 1), CounterClients.SHORT_TIMEOUT_MS));
-        awaitTransfers(3 * TRANSFERS_PER_STEP);
+        awaitTransfers(2 * TRANSFERS_PER_STEP);
         showHeat(store, "before the split");
 
         split(store, SPLIT_ACCOUNT, MARKETS.get(FIRST_SHARD_COUNT));
         screen.result("split", true, text("the hot shard was split at %s, while the transfers continued",
             Transfer.accountKey(SPLIT_ACCOUNT)));
         showShards(store);
+        coordinators.start();
         awaitTransfers(TRANSFERS_PER_STEP);
+        coordinators.await();
 
         killOwnerAndClient(SECOND_PAIR, first);
         killOwnerAndClient(NODES, second);
