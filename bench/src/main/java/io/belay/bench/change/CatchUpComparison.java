@@ -60,7 +60,7 @@ record CatchUpComparison(Findings found, BelaySettings settings, long frames, in
             found.describe("belay", description);
 
             final List<Build> builds = new ArrayList<>(List.of(
-                new Build("this build", RecoveryGoals.CATCH_UP, RecoveryGoals.CATCHING_UP, own),
+                new Build("this build", RecoveryGoals.BATCH_CATCH_UP, RecoveryGoals.BATCH_CATCHING_UP, own),
                 new Build("baseline", RecoveryGoals.BASELINE_CATCH_UP, RecoveryGoals.BASELINE_CATCHING_UP, other)));
             for (final Build build : builds)
             {
@@ -90,9 +90,11 @@ record CatchUpComparison(Findings found, BelaySettings settings, long frames, in
             final RecoveryRun run = new RecoveryRun(build.cluster, bytes);
             run.awaitLive(1);
             appendBatches(build.cluster, frames);
-            final RecoveryRun.Traffic traffic = run.tradeDuringCatchUp(rate);
-            found.figure(build.figure, round, frames * 1e9 / traffic.windowNs(), "/s", build.label + ": catch-up of batches");
-            traffic.addTo(found, build.system, round, "catch-up");
+            final RecoveryRun.CatchUp catchUp = run.tradeDuringCatchUp(rate);
+            final long timed = Math.min(frames, catchUp.entries()); // A standby may not have published its position yet.
+            found.figure(
+                build.figure, round, timed * 1e9 / catchUp.traffic().windowNs(), "/s", build.label + ": catch-up of batches");
+            catchUp.traffic().addTo(found, build.system, round, "catch-up");
         }
     }
 

@@ -116,6 +116,7 @@ public final class RecoveryCommand extends Benchmark
         }
 
         found.announce(START_SECONDS + frames / FRAMES_PER_SECOND + rounds * RESTART_SECONDS);
+        other.identifyForDefaults(found, rounds);
         new CatchUpComparison(found, system.settings(PacedTrader.IDLE, 1), frames / rounds, bytes, rate).run(other, rounds);
         final List<Goal> goals = RecoveryGoals.rows(found.results());
         write(found.file(system.profile(), rounds, goals));

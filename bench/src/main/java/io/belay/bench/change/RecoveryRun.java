@@ -193,20 +193,25 @@ public final class RecoveryRun
         return new Rejoin(missed, caughtUpNs, System.nanoTime() - startNs);
     }
 
-    /** Restarts the standby during appends. The window is from its start-up until it has the entries that it had missed. */
-    Traffic tradeDuringCatchUp(final int rate) throws RunException, IOException, InterruptedException
+    /** The appends from a standby's start-up until it has caught up, and the entries that it lacked at the start. */
+    record CatchUp(Traffic traffic, long entries)
     {
-        final AtomicLong missed = new AtomicLong();
-        final Work restart = () ->
+    }
+
+    /** Restarts the standby during appends, and waits until the market is live at W=2. */
+    CatchUp tradeDuringCatchUp(final int rate) throws RunException, IOException, InterruptedException
+    {
+        final AtomicLong entries = new AtomicLong();
+        final Traffic traffic = tradeInSlices(rate, () -> cluster.start(STANDBY), (slices) ->
         {
-            cluster.start(STANDBY);
-            missed.set(position(OWNER));
-        };
-        final Traffic traffic = tradeInSlices(rate, restart, (slices) -> cluster.await("the standby has not caught up",
-            SHORT_CATCH_UP_POLL_INTERVAL_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed.get()));
+            final long missed = position(OWNER);
+            entries.set(Math.max(0, missed - position(STANDBY)));
+            cluster.await(
+                "the standby has not caught up", SHORT_CATCH_UP_POLL_INTERVAL_MS, TIMEOUT_NS, () -> position(STANDBY) >= missed);
+        });
         awaitLive(2);
 
-        return traffic;
+        return new CatchUp(traffic, entries.get());
     }
 
     private long position(final String node)

@@ -45,7 +45,7 @@ public record Baseline(Path directory)
     }
 
     /** Records in each round if this build is not the release to which the target for the defaults refers. */
-    void identifyForDefaults(final Findings found, final int rounds)
+    public void identifyForDefaults(final Findings found, final int rounds)
     {
         if (!Files.exists(directory.resolve("lib/belay-client-0.3.0.jar")))
         {

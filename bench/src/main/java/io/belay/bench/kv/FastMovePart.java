@@ -54,6 +54,7 @@ record FastMovePart(AlternatingRunner turns, int keys, int movedKeys, Baseline b
     public void measure(final KvFixture site, final PartRecorder notes, final int rounds)
         throws RunException, IOException, InterruptedException
     {
+        baseline.identifyForDefaults(notes.found(), rounds);
         final int rangeKeys = Math.max(1, movedKeys / rounds);
         final long versions = ShardedStores.versionsIn((long)(seconds(rounds) * 1e9 / 4)) + keys + movedKeys + rangeKeys;
         final Layout layout = new Layout(KvFixture.STORE, 2, versions, Placement.ONE_PAIR);

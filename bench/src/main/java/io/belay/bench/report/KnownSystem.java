@@ -34,6 +34,8 @@ enum KnownSystem
         "The same datagrams go to an unrelated socket of the benchmark."),
     BELAY_ALONE("belay-alone", "Belay, standby down", false,
         "The standby is down, and the market runs degraded on the owner's disk only (W=1)."),
+    BELAY_BATCH_CATCH_UP("belay-batch-catch-up", "Belay during a catch-up of batches", false,
+        "Belay, while its standby catches up on the frames of a batching client."),
     BASELINE_CATCH_UP("baseline-catch-up", "The baseline during a catch-up", false,
         "Another build of Belay, while its standby catches up."),
     BELAY_CATCH_UP("belay-catch-up", "Belay during a catch-up", false,

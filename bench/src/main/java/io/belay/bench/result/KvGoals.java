@@ -195,7 +195,8 @@ public final class KvGoals
 
     public static List<Goal> fastMove(final Results results)
     {
-        return List.of(results.ratio("fastest move, keys/s, against the baseline", atLeast(2, 5), FAST_MOVE, BASELINE_MOVE));
+        return List.of(SpeedUps.defaultsGoal(results, "fastest move, keys/s, against the baseline", atLeast(2, 5),
+            results.figure(FAST_MOVE).dividedBy(results.figure(BASELINE_MOVE)), Results.NOT_MEASURED));
     }
 
     public static List<Goal> pairs(final Results results)

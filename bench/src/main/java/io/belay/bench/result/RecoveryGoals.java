@@ -17,7 +17,9 @@ public final class RecoveryGoals
     public static final String CATCHING_UP = "belay-catch-up";
     /** Metric name: frames per second of the standby's catch-up. */
     public static final String CATCH_UP = "catch-up.rate";
-    /** Like {@link #CATCHING_UP} and {@link #CATCH_UP}, for the baseline. */
+    /** Like {@link #CATCHING_UP} and {@link #CATCH_UP}, for stored batches, in this build and in the baseline. */
+    public static final String BATCH_CATCHING_UP = "belay-batch-catch-up";
+    public static final String BATCH_CATCH_UP = "catch-up.rate.batches";
     public static final String BASELINE_CATCHING_UP = "baseline-catch-up";
     public static final String BASELINE_CATCH_UP = "catch-up.rate.baseline";
     /** Metric name: frames per second of a replay that only reads and validates. */
@@ -37,8 +39,11 @@ public final class RecoveryGoals
         final List<Goal> rows = new ArrayList<>();
         if (!results.figure(BASELINE_CATCH_UP).isEmpty())
         {
-            rows.add(results.ratio("catch-up of batches beside live appends, frames/s, against the baseline", atLeast(1.5, 3),
-                CATCH_UP, BASELINE_CATCH_UP));
+            rows.add(SpeedUps.defaultsGoal(results, "catch-up of batches beside live appends, frames/s, against the baseline",
+                atLeast(1.5, 3), results.figure(BATCH_CATCH_UP).dividedBy(results.figure(BASELINE_CATCH_UP)),
+                Results.NOT_MEASURED));
+            rows.add(results.ratio("p99 of live appends beside that catch-up, against the baseline", atMost(1.5, 1),
+                results.latencyRatio(BATCH_CATCHING_UP, BASELINE_CATCHING_UP, Measurement::p99Ns)));
         }
 
         if (rows.isEmpty() || !results.figure(REPLAY).isEmpty())

@@ -25,10 +25,10 @@ final class ImportWriter
     private final List<Row> rows = new ArrayList<>();
     private int length = HEAD_BYTES;
     private int frameBytes;
-    private boolean isInFlight;
     /** The response to a frame that has failed, or null. */
     private Answer rejection;
-    private long number;
+    private long sentCount;
+    private long answeredCount;
     private long count;
 
     /** A part of an item's value. The timestamp is 0 for a key to delete. */
@@ -101,9 +101,9 @@ final class ImportWriter
     /** Blocks until the destination has applied the frames that were sent. Each has its own timeout. */
     void awaitSent()
     {
-        if (isInFlight)
+        while (answeredCount < sentCount)
         {
-            connection.withLock(() -> connection.await((nowNs) -> !isInFlight, Long.MAX_VALUE));
+            connection.withLock(() -> connection.await((nowNs) -> answeredCount == sentCount, Long.MAX_VALUE));
         }
 
         if (null != rejection)
@@ -120,9 +120,8 @@ final class ImportWriter
         }
 
         awaitSent();
-        number++;
-        isInFlight = true;
         connection.send(destination, this::encode, this::onAnswer);
+        sentCount++;
         rows.clear();
         length = HEAD_BYTES;
         onSent.run();
@@ -130,14 +129,14 @@ final class ImportWriter
 
     private void onAnswer(final Answer answer)
     {
-        isInFlight = false;
+        answeredCount++;
         rejection = answer.isDone() ? null : answer.copy();
     }
 
     private int encode(final MutableDirectBuffer buffer, final long session, final long ticket)
     {
         final KvImportEncoder frame = new KvImportEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-            .session(session).ticket(ticket).transfer(transfer).number(number);
+            .session(session).ticket(ticket).transfer(transfer).number(sentCount + 1);
         final KvImportEncoder.ItemsEncoder items = frame.itemsCount(rows.size());
         final ByteBuffer bytes = ByteBuffer.allocate(length);
         for (final Row row : rows)

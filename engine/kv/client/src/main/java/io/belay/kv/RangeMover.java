@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 public final class RangeMover
 {
     /** The default share of the time in which a mover copies keys, in percent. */
-    public static final int DEFAULT_PACE_PERCENT = 40;
+    public static final int DEFAULT_PACE_PERCENT = 33;
 
     /** How long the map must stay unchanged before a mover takes over from another one. */
     static final long TAKEOVER_NS = TimeUnit.SECONDS.toNanos(3);

@@ -27,7 +27,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 public final class CatchUp implements CatchUpReader.Handler
 {
-    /** Maximum number of entries read per duty cycle, which limits the delay of live appends to tens of microseconds. */
+    /** Maximum number of entries read per duty cycle, which limits the delay of live appends. */
     private static final int READ_LIMIT = 1024;
     private static final int SEND_BYTES = 64 << 10;
     /** A byte of a batch counts this many times less towards {@link #SEND_BYTES}, because there is no work for each frame. */
