@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /** A client of the sharded store demo that keeps adding up all accounts, on a thread of its own. */
 final class Auditor
 {
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClientThreads thread = new ClientThreads("demo-auditor");
     private final AtomicLong snapshotCount = new AtomicLong();

@@ -39,7 +39,7 @@ final class ShardsDemo extends Demo
     /** The hot shard is split in the middle of the hot accounts. */
     private static final int SPLIT_ACCOUNT = (Transfer.FIRST_HOT_ACCOUNT + Transfer.ACCOUNT_COUNT) / 2;
     /** The number of transfers to wait for after each step. */
-    private static final int TRANSFERS_PER_STEP = 50;
+    private static final int TRANSFERS_PER_STEP = 20;
     private static final int HEAT_MINUTES = 3;
 
     private final CoordinatorReadiness coordinators;
@@ -166,7 +166,7 @@ final class ShardsDemo extends Demo
         screen.step("clients", text("3 processes transfer amounts, mostly from %s to %s, and one of them times out after " +
             "%d ms; an auditor adds up all accounts", Transfer.accountKey(Transfer.FIRST_HOT_ACCOUNT),
             Transfer.accountKey(Transfer.ACCOUNT_COUNT - 1), CounterClients.SHORT_TIMEOUT_MS));
-        awaitTransfers(2 * TRANSFERS_PER_STEP);
+        awaitTransfers(3 * TRANSFERS_PER_STEP);
         showHeat(store, "before the split");
 
         split(store, SPLIT_ACCOUNT, MARKETS.get(FIRST_SHARD_COUNT));

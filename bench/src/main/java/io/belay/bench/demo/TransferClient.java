@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 public final class TransferClient
 {
     /** Leaves the CPUs to the processes that restart. */
-    private static final long PAUSE_MS = 20;
+    private static final long PAUSE_MS = 200;
     /** The failures that have changed nothing, and after which the next transfer may succeed. */
     private static final Set<Result> TRANSIENT =
         Set.of(Result.CONFLICT, Result.NO_OWNER, Result.NO_STORE, Result.LOCKED, Result.ABORTED);
