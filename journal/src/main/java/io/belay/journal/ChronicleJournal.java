@@ -127,7 +127,7 @@ public final class ChronicleJournal implements Journal
         this.appendedSequence = opener.lastSequence();
         this.durableSequence = appendedSequence;
         this.fileFirstSequence = appendedSequence + 1;
-        retention = new Retention(catalog, paths, journalId, config, clock, disk).offeringTo(opener.pool()::offer);
+        retention = new Retention(catalog, paths, journalId, config, clock, disk).offeringTo(opener.pool());
         sharedHolder = retention.newHolder("program");
         trimmer = new EpochTrimmer(catalog);
         sealer =

@@ -175,7 +175,7 @@ public final class CycleSealer implements AutoCloseable
                 pendingSummary = walk.summary(clock.time());
                 if (walk.isReusable())
                 {
-                    pool.allowReuse(pendingSummary);
+                    pool.allowReuse(pendingSummary.sha256().hex(), pendingSummary.bytesLength());
                 }
 
                 isClientsDue = schedule.onFileFinished(pendingSummary.bytesLength()) || isClientsRequested;

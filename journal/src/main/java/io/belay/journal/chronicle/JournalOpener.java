@@ -161,7 +161,9 @@ public final class JournalOpener
         new CycleReplacement(paths, disk).recover();
         scan = JournalScan.of(paths, config.checkedBytes());
         final long fileBytes = CyclePreparer.fileBytes(config.cycleBytes(), config.blockBytes());
-        pool = new FilePool(config, fileBytes, catalog, clock.monotonic(), disk);
+        final FilePool.Limits limits = new FilePool.Limits(config.cycleBytes(), fileBytes, config.entryBytesMax(),
+            config.reserveBytes(), config.retentionBytes(), config.retentionAgeMs());
+        pool = new FilePool(paths.queue(), limits, () -> catalog.all().size(), clock.monotonic(), disk);
         pool.recover();
         final List<Cycle> sealed = new JournalRecovery(paths.queue(), paths.cycles(), disk).run(scan);
         journalId = scan.isEmpty() ? newId.applyAsLong(newJournalId()) : scan.journalId();

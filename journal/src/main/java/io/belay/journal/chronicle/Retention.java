@@ -5,12 +5,12 @@ import java.nio.file.Files;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.EntryHolder;
 import io.belay.journal.JournalConfig;
+import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
@@ -37,7 +37,7 @@ public final class Retention
     private final RetentionReserve reserve;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
-    private Consumer<Cycle> beforeDeletion = (cycle) -> {};
+    private FilePool pool; // Null if every retired file is deleted.
     private Cycle pendingDeletion;
     private volatile long dueSequence;
 
@@ -61,10 +61,10 @@ public final class Retention
         rolls = new RollSchedule(clock.monotonic(), ageMaxMs);
     }
 
-    /** Sets a consumer that may take each retired file away, by renaming it, just before it would be deleted. */
-    public Retention offeringTo(final Consumer<Cycle> consumer)
+    /** Sets a pool that may take each retired file away, by renaming it, just before it would be deleted. */
+    public Retention offeringTo(final FilePool filePool)
     {
-        beforeDeletion = consumer;
+        pool = filePool;
 
         return this;
     }
@@ -124,7 +124,11 @@ public final class Retention
             return null;
         }
 
-        beforeDeletion.accept(pendingDeletion);
+        if (null != pool)
+        {
+            pool.offer(pendingDeletion.path(), pendingDeletion.summary().sha256().hex(), pendingDeletion.summary().bytesLength());
+        }
+
         Files.deleteIfExists(pendingDeletion.path());
         Files.deleteIfExists(CycleName.summary(pendingDeletion.path()));
         Files.deleteIfExists(CycleName.clients(pendingDeletion.path()));

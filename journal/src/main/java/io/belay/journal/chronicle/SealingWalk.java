@@ -15,9 +15,9 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.cycle.CorruptionAdvice;
 import io.belay.journal.cycle.CycleMap;
+import io.belay.journal.cycle.Envelope;
 import io.belay.journal.cycle.StreamingBytes;
 import io.belay.journal.cycle.WriteCache;
-import io.belay.journal.cycle.internal.ReusedFile;
 import io.belay.journal.disk.BackgroundThread;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.wire.Entry;
@@ -140,7 +140,7 @@ final class SealingWalk implements AutoCloseable
     {
         final int base = file.bytes().base();
 
-        return ReusedFile.mayEmbedRecord(
+        return Envelope.mayEmbedRecord(
             file.buffer(), cursor.offset() + Integer.BYTES - base, cursor.nextOffset() - base, file.length());
     }
 

@@ -2,11 +2,13 @@ package io.belay.journal.cycle;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-import io.belay.journal.cycle.internal.ReusedFile;
+import io.belay.journal.disk.internal.ReusedFile;
+import org.agrona.DirectBuffer;
 
 /**
  * Measures the data after the last entry of a cycle file, whose unwritten space is zeros unless it is a {@link ReusedFile}. Uses
@@ -64,9 +66,34 @@ public final class CycleTail
         try (MappedBytes file = MappedBytes.open(path))
         {
             return file.isReused() ?
-                ReusedFile.tailBytes(file.buffer(), (int)fromOffset, (int)(fromOffset + nonZeroBytes), nextSequence) :
+                tailBytes(file.buffer(), (int)fromOffset, (int)(fromOffset + nonZeroBytes), nextSequence) :
                 nonZeroBytes;
         }
+    }
+
+    /**
+     * Measures what an interrupted write has left in a reused file.
+     *
+     * @param fromOffset   the offset after the last valid record.
+     * @param endOffset    the offset from which the file contains only zeros.
+     * @param nextSequence the sequence of the first missing entry.
+     * @return the number of bytes through the last record that is not stale, whether or not that record is complete.
+     */
+    private static int tailBytes(final DirectBuffer file, final int fromOffset, final int endOffset, final long nextSequence)
+    {
+        final int limit = Math.min(endOffset, file.capacity() - Envelope.LENGTH);
+        int end = fromOffset;
+        for (int i = fromOffset + Integer.BYTES; i < limit; i += Envelope.ALIGNMENT)
+        {
+            if (Envelope.hasMagic(file, i) && Envelope.sequence(file, i) >= nextSequence &&
+                Envelope.isLengthPossible(file, i, file.capacity()) &&
+                file.getInt(i - Integer.BYTES, ByteOrder.LITTLE_ENDIAN) == Envelope.alignedLength(Envelope.length(file, i)))
+            {
+                end = Math.max(end, i + Envelope.LENGTH + Envelope.length(file, i));
+            }
+        }
+
+        return end - fromOffset;
     }
 
     /** Returns the index of the last non-zero byte, or -1. Most chunks are all zeros, which a bulk comparison detects faster. */

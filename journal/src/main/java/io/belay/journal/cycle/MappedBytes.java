@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 import io.belay.journal.Sha256;
-import io.belay.journal.cycle.internal.ReusedFile;
+import io.belay.journal.disk.internal.ReusedFile;
 import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;

@@ -12,7 +12,7 @@ import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.cycle.Envelope;
-import io.belay.journal.cycle.internal.ReusedFile;
+import io.belay.journal.disk.internal.ReusedFile;
 import io.belay.sbe.journal.CycleHeaderDecoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;

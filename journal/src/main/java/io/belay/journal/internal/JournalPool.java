@@ -10,7 +10,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.chronicle.internal.FileOrigin;
 import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.internal.ReusedFile;
+import io.belay.journal.disk.internal.ReusedFile;
 import io.belay.journal.internal.access.JournalParts;
 
 /** A node's view of its journal's {@link FilePool}. The counts are of files started since the journal was opened. Thread-safe. */

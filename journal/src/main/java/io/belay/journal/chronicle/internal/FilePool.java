@@ -12,13 +12,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.JournalConfig;
-import io.belay.journal.Sha256;
-import io.belay.journal.cycle.CycleCatalog;
-import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.NanoClock;
 
@@ -45,8 +40,8 @@ public final class FilePool
     /** Snapshots are refused unless four files are free. */
     private static final int FREE_FILES_MIN = 6;
 
-    private final JournalConfig config;
-    private final CycleCatalog catalog;
+    private final Limits limits;
+    private final IntSupplier cycleCount;
     private final NanoClock clock;
     private final PoolDirectory directory;
     private final RetiredFiles retired;
@@ -55,7 +50,7 @@ public final class FilePool
     private final long zeroFillNs;
     private final long freeBytesMin;
     /** The digests of the sealed files that may be reused. A repair that changes a file changes its digest. */
-    private final Set<Sha256> reusable = new HashSet<>();
+    private final Set<String> reusable = new HashSet<>();
     private final Map<FileOrigin, AtomicLong> startedCounts = new EnumMap<>(FileOrigin.class);
     private BooleanSupplier reuseGuard = () -> true;
     private int filesMax;
@@ -67,18 +62,27 @@ public final class FilePool
     private volatile boolean isWriterFast;
     private volatile int zeroedCount;
 
-    /** Creates the pool for files of {@code fileBytes}, which includes their sparse end. */
-    public FilePool(
-        final JournalConfig config, final long fileBytes, final CycleCatalog catalog, final NanoClock clock, final Disk disk)
+    /**
+     * The journal's settings that concern the pool.
+     *
+     * @param fileBytes the length of a file, including its sparse end.
+     */
+    public record Limits(
+        int cycleBytes, long fileBytes, int entryBytesMax, long reserveBytes, long retentionBytes, long retentionAgeMs)
     {
-        this.config = config;
-        this.catalog = catalog;
+    }
+
+    /** Creates the pool in the queue directory of a journal that has {@code cycleCount} files. */
+    public FilePool(final Path queue, final Limits limits, final IntSupplier cycleCount, final NanoClock clock, final Disk disk)
+    {
+        this.limits = limits;
+        this.cycleCount = cycleCount;
         this.clock = clock;
-        directory = new PoolDirectory(new JournalPaths(config.directory()).queue(), disk, config.cycleBytes(), fileBytes);
+        directory = new PoolDirectory(queue, disk, limits.cycleBytes(), limits.fileBytes());
         retired = new RetiredFiles(directory);
         zeroed = new ZeroedFiles(directory);
         idle = new IdleDetector(() -> disk.deviceWrittenBytes(directory.path));
-        zeroFillNs = ZERO_FILL_NS_PER_BYTE * config.cycleBytes();
+        zeroFillNs = ZERO_FILL_NS_PER_BYTE * limits.cycleBytes();
         freeBytesMin = Math.max(FREE_BYTES_MIN, directory.path.toFile().getTotalSpace() / FREE_SHARE_DIVISOR);
         trimNs = clock.nanoTime();
         fillFromNs = trimNs + FILL_DELAY_NS;
@@ -130,30 +134,30 @@ public final class FilePool
     /** Returns whether retired files are reused. An age limit rules that out, because it promises when frames are gone. */
     public synchronized boolean isReusing()
     {
-        return filesMax > 0 && 0 != config.retentionBytes() && 0 == config.retentionAgeMs();
+        return filesMax > 0 && 0 != limits.retentionBytes() && 0 == limits.retentionAgeMs();
     }
 
     /** Records that a sealed file has no payload that resembles a record. */
-    public synchronized void allowReuse(final CycleSummary summary)
+    public synchronized void allowReuse(final String digest, final long validBytes)
     {
         // The rest of a shorter file would have to be filled with zeros.
-        if (summary.bytesLength() >= config.cycleBytes() - config.entryBytesMax())
+        if (validBytes >= limits.cycleBytes() - limits.entryBytesMax())
         {
-            reusable.add(summary.sha256());
+            reusable.add(digest);
         }
     }
 
     /** Takes a file that retention is about to delete, if it can be reused. */
-    public synchronized void offer(final Cycle cycle)
+    public synchronized void offer(final Path file, final String digest, final long validBytes)
     {
-        final boolean isReusable = reusable.remove(cycle.summary().sha256()) && directory.path.equals(cycle.path().getParent());
+        final boolean isReusable = reusable.remove(digest) && directory.path.equals(file.getParent());
         if (isReusable && !reuseGuard.getAsBoolean())
         {
             retired.deleteAll();
         }
         else if (isReusable && retired.count() < filesMax && spareBytes() >= 0)
         {
-            retired.add(cycle, runningNs + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
+            retired.add(file, validBytes, runningNs + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
         }
     }
 
@@ -206,7 +210,7 @@ public final class FilePool
         }
 
         // The margin keeps the new file from being trimmed at once.
-        if (spareBytes() - 2L * config.cycleBytes() < freeBytesMin)
+        if (spareBytes() - 2L * limits.cycleBytes() < freeBytesMin)
         {
             fillFromNs = clock.nanoTime() + FILL_DELAY_NS;
 
@@ -299,14 +303,14 @@ public final class FilePool
 
     private int filesWithinSizeLimit()
     {
-        final long unused = config.retentionBytes() / config.cycleBytes() - catalog.all().size();
+        final long unused = limits.retentionBytes() / limits.cycleBytes() - cycleCount.getAsInt();
 
-        return 0 == config.retentionBytes() ? FILES_MAX : (int)Math.max(0, Math.min(FILES_MAX, unused));
+        return 0 == limits.retentionBytes() ? FILES_MAX : (int)Math.max(0, Math.min(FILES_MAX, unused));
     }
 
     /** Returns the free space beyond what the journal and the snapshots need in order to work; negative if there is none. */
     private long spareBytes()
     {
-        return directory.usableBytes() - config.reserveBytes() - (long)FREE_FILES_MIN * config.cycleBytes();
+        return directory.usableBytes() - limits.reserveBytes() - (long)FREE_FILES_MIN * limits.cycleBytes();
     }
 }

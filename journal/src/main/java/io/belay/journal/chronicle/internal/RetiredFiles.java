@@ -9,9 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-import io.belay.journal.Cycle;
-import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.internal.ReusedFile;
+import io.belay.journal.disk.internal.ReusedFile;
 
 /**
  * The files that retention has retired and that wait to be overwritten. None outlives the process: after a restore or a repair,
@@ -41,18 +39,18 @@ final class RetiredFiles
     }
 
     /** Takes a file out of the journal, unless it cannot be renamed. If this throws, the file is not kept. */
-    void add(final Cycle cycle, final long deadlineNs)
+    void add(final Path file, final long validBytes, final long deadlineNs)
     {
-        final Path path = directory.path.resolve(CycleName.of(cycle.cycle()) + SUFFIX);
+        final Path path = directory.path.resolve(file.getFileName() + SUFFIX);
         try
         {
-            if (cycle.path().toFile().renameTo(path.toFile()))
+            if (file.toFile().renameTo(path.toFile()))
             {
                 // Otherwise a power failure could leave the old name on a file without a header, which counts as a loss.
                 directory.disk.fsyncDirectory(directory.path);
                 // Loads the native code while no roll waits for it. The result is premature: the scrubber closes the file soon.
                 directory.disk.isUnshared(path);
-                files.add(new Retired(path, (int)cycle.summary().bytesLength(), deadlineNs));
+                files.add(new Retired(path, (int)validBytes, deadlineNs));
             }
         }
         catch (final IOException ex)

@@ -1,4 +1,4 @@
-/** The replacement of a cycle file with a repaired one, and the rules for reused files. */
+/** The replacement of a cycle file with a repaired one. */
 @Internal
 package io.belay.journal.cycle.internal;
 
