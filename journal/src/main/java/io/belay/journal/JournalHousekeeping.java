@@ -107,8 +107,6 @@ public final class JournalHousekeeping implements Agent
                 return URGENT;
             }
 
-            urgentSteps = 0;
-
             // Skip zero-filling if the writer will outrun it anyway, because it would only delay the writer's fsyncs.
             final boolean isBusy = throttle.isWriterFaster();
 
