@@ -43,7 +43,7 @@ final class SteadyJournals extends ForwardingSystem
     enum State
     {
         AS_CONFIGURED("retention as set on the command line"),
-        RETIRING("retention retires a file for each new one"),
+        RETIRING("retention has begun to retire files"),
         POOL_EMPTY("no retention, and the load has outlasted the pool of zero-filled files"),
         POOL_FILLED("no retention, and before each turn the nodes are idle until they have refilled the pool");
 
@@ -87,19 +87,25 @@ final class SteadyJournals extends ForwardingSystem
             final long before = least(NodeField.FILES_FROM_POOL);
             loadUntil(() -> least(NodeField.FILES_FROM_POOL) > before);
         }
-        else if (State.AS_CONFIGURED != state)
+        else if (State.RETIRING == state)
         {
-            loadUntil(() -> State.RETIRING == state ? isRetiring() : 0 == values(NodeField.POOL_FILES).sum());
+            loadUntil(this::isRetiring);
+            // A retired file is written again only some files later, and never by an earlier release.
+            final long limitBytes = appendedBytes + RETENTION_BYTES;
+            loadUntil(() -> least(NodeField.FILES_REUSED) > 0 || appendedBytes > limitBytes);
+        }
+        else if (State.POOL_EMPTY == state)
+        {
+            loadUntil(() -> 0 == values(NodeField.POOL_FILES).sum());
         }
 
         report("journal files", state.text);
         counted = counts();
     }
 
-    /** The first retired file is written again only some files later. */
     private boolean isRetiring()
     {
-        return appendedBytes > 2 * RETENTION_BYTES && LocalCluster.NODES.stream()
+        return LocalCluster.NODES.stream()
             .allMatch((node) -> Files.exists(cluster.directories().journal(node).resolve("retained-from")));
     }
 
