@@ -15,7 +15,8 @@ public final class OutputPipeMonitor
     private static final int POLLERR = 0x8;
     private static final int POLLHUP = 0x10;
     private static final int NO_EVENTS = 0;
-    private static final long NO_TIMEOUT = -1;
+    /** The thread sleeps between polls, because an exiting JVM waits 300 ms for a thread that is blocked in a system call. */
+    private static final long POLL_INTERVAL_MS = 100;
     private static final String BROKEN_PIPE = "Broken pipe";
     private static final long EXIT_DELAY_MS = 300;
 
@@ -41,7 +42,8 @@ public final class OutputPipeMonitor
             int events = 0;
             while (0 == events)
             {
-                events = poll(NO_TIMEOUT);
+                Thread.sleep(POLL_INTERVAL_MS);
+                events = poll();
             }
 
             // Let a command that is about to finish exit with its own status: grep -q closes the pipe at its first match.
@@ -60,15 +62,15 @@ public final class OutputPipeMonitor
     }
 
     /**
-     * Blocks until the pipe is closed or the timeout expires. Uses reflection, because Java exposes poll(2) only for channels.
+     * Returns the events of standard output without blocking. Uses reflection, because Java exposes poll(2) only for channels.
      */
-    private static int poll(final long timeoutMs) throws ReflectiveOperationException
+    private static int poll() throws ReflectiveOperationException
     {
         final Method poll = Class.forName("sun.nio.ch.Net")
             .getDeclaredMethod("poll", FileDescriptor.class, int.class, long.class);
         poll.setAccessible(true);
 
-        return (int)poll.invoke(null, FileDescriptor.out, NO_EVENTS, timeoutMs);
+        return (int)poll.invoke(null, FileDescriptor.out, NO_EVENTS, 0L);
     }
 
     /** Returns whether a write failed because the pipe is closed. The error message alone is not enough, as it is localised. */
@@ -76,7 +78,7 @@ public final class OutputPipeMonitor
     {
         try
         {
-            return BROKEN_PIPE.equals(failure.getMessage()) || 0 != (poll(0) & (POLLERR | POLLHUP));
+            return BROKEN_PIPE.equals(failure.getMessage()) || 0 != (poll() & (POLLERR | POLLHUP));
         }
         catch (final ReflectiveOperationException | RuntimeException ex)
         {
