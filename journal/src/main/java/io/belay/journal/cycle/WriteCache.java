@@ -10,59 +10,52 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A ring of the blocks most recently written with direct I/O, from which files are digested and summarized without reading the
  * device. One thread appends and never waits. A reader that has been overtaken gets a miss, and reads the file instead.
- * <p>
- * The ring starts small, because most nodes never need more. A reader that is nearly overtaken allocates a larger one, which the
- * writer uses from its next file on.
  */
 public final class WriteCache
 {
-    /** The largest initial capacity. Lets housekeeping pause for 80 ms at 100 MB/s. */
+    /** Lets housekeeping pause for 80 ms at 100 MB/s. */
     public static final int CAPACITY_MAX = 8 << 20;
 
-    private static final int GROWTH = 4;
-
-    private volatile Ring nextRing;
-    /** Used only by the reader. */
-    private boolean hasGrown;
+    private final UnsafeBuffer ring;
+    /** Total bytes appended, including an append in progress. */
+    private volatile long claimed;
     private volatile CachedFile newest;
 
     public WriteCache(final int capacity)
     {
-        nextRing = new Ring(capacity);
+        ring = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
     }
 
     /** Starts the next file. The previous one is complete. */
     public void startFile(final int cycle)
     {
-        final CachedFile started = new CachedFile(cycle, nextRing, newest);
-        long laterBytes = 0;
+        final CachedFile started = new CachedFile(cycle, claimed, newest);
         for (CachedFile file = started; null != file; file = file.previous)
         {
-            laterBytes += file.length;
-            if (laterBytes >= started.ring.capacity())
+            if (claimed - file.start >= ring.capacity())
             {
                 file.previous = null;
             }
         }
+
         newest = started;
     }
 
     /** Appends blocks to the current file. They must already be on the device, and never change again. */
     public void append(final DirectBuffer source, final int length)
     {
-        final CachedFile file = newest;
-        final Ring ring = file.ring;
-        final long position = ring.claimed;
-        ring.claimed = position + length;
+        final long position = claimed;
+        claimed = position + length;
         VarHandle.storeStoreFence();
         for (int done = 0; done < length;)
         {
-            final int index = ring.indexOf(position + done);
+            final int index = indexOf(position + done);
             final int count = Math.min(length - done, ring.capacity() - index);
-            ring.bytes.putBytes(index, source, done, count);
+            ring.putBytes(index, source, done, count);
             done += count;
         }
 
+        final CachedFile file = newest;
         file.length = (int)(position + length - file.start);
     }
 
@@ -78,55 +71,23 @@ public final class WriteCache
         return file;
     }
 
-    private void grow()
+    private int indexOf(final long position)
     {
-        hasGrown = true;
-        try
-        {
-            nextRing = new Ring(GROWTH * nextRing.capacity());
-        }
-        catch (final OutOfMemoryError ignore)
-        {
-            // Direct memory is at its limit. The small ring still works, with reads of the device.
-        }
-    }
-
-    private static final class Ring
-    {
-        private final UnsafeBuffer bytes;
-        /** Total bytes appended, including an append in progress. */
-        private volatile long claimed;
-
-        Ring(final int capacity)
-        {
-            bytes = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
-        }
-
-        int capacity()
-        {
-            return bytes.capacity();
-        }
-
-        int indexOf(final long position)
-        {
-            return (int)(position % capacity());
-        }
+        return (int)(position % ring.capacity());
     }
 
     /** The part of the ring that belongs to one cycle file. */
     public final class CachedFile
     {
         private final int cycle;
-        private final Ring ring;
         private final long start;
         private volatile CachedFile previous;
         private volatile int length;
 
-        private CachedFile(final int cycle, final Ring ring, final CachedFile previous)
+        private CachedFile(final int cycle, final long start, final CachedFile previous)
         {
             this.cycle = cycle;
-            this.ring = ring;
-            this.start = ring.claimed;
+            this.start = start;
             this.previous = previous;
         }
 
@@ -145,30 +106,25 @@ public final class WriteCache
         /** Returns whether a reader at an offset must hurry, so that the writer does not overtake it. */
         boolean isFarBehind(final int offset)
         {
-            return ring != newest.ring || ring.claimed - (start + offset) >= Math.min(ring.capacity(), CAPACITY_MAX) / 2;
+            return claimed - (start + offset) >= ring.capacity() / 2;
         }
 
         /** Copies bytes below {@link #length()}. Returns false, leaving garbage in the target, if they have been overwritten. */
         boolean read(final int offset, final MutableDirectBuffer target, final int targetOffset, final int count)
         {
             final long position = start + offset;
-            if (!hasGrown && ring.claimed - position > ring.capacity() / 4 * 3L)
-            {
-                grow();
-            }
-
-            if (ring.claimed - position > ring.capacity())
+            if (claimed - position > ring.capacity())
             {
                 return false;
             }
 
-            final int index = ring.indexOf(position);
+            final int index = indexOf(position);
             final int first = Math.min(count, ring.capacity() - index);
-            target.putBytes(targetOffset, ring.bytes, index, first);
-            target.putBytes(targetOffset + first, ring.bytes, 0, count - first);
+            target.putBytes(targetOffset, ring, index, first);
+            target.putBytes(targetOffset + first, ring, 0, count - first);
             VarHandle.loadLoadFence();
 
-            return ring.claimed - position <= ring.capacity();
+            return claimed - position <= ring.capacity();
         }
     }
 }

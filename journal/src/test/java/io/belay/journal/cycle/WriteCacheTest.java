@@ -31,25 +31,12 @@ class WriteCacheTest
     }
 
     @Test
-    void shouldUseALargerRingFromTheFileAfterAReaderFellBehind()
+    void shouldTellAReaderThatIsHalfTheRingBehind()
     {
         cache.startFile(1);
         append(3);
         assertTrue(cache.find(1).isFarBehind(0));
         assertFalse(cache.find(1).isFarBehind(2 * BLOCK));
-        assertTrue(cache.find(1).read(0, target, 0, BLOCK));
-
-        cache.startFile(2);
-        append(12);
-        assertTrue(cache.find(1).read(2 * BLOCK, target, 0, BLOCK));
-        assertTrue(cache.find(2).read(BLOCK, target, BLOCK, BLOCK));
-        assertEquals(2, target.getByte(0));
-        assertEquals(1, target.getByte(BLOCK));
-
-        cache.startFile(3);
-        append(13);
-        assertNull(cache.find(1), "the small ring is released");
-        assertFalse(cache.find(3).read(0, target, 0, BLOCK), "the ring grows only once");
     }
 
     @Test
