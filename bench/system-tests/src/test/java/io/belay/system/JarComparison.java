@@ -55,7 +55,9 @@ final class JarComparison
             breaks("class", type),
             breaks("extends", type.getSuperclass()),
             type.getInterfaces().stream().flatMap((implemented) -> breaks(implemented.getFullyQualifiedName(), implemented)),
-            type.getConstructors().stream().flatMap((constructor) -> breaks("new", constructor)),
+            type.getConstructors().stream() // japicmp also reports those that were not accessible.
+                .filter((each) -> each.getOldConstructor().filter((old) -> JavaApi.isAccessible(old.getModifiers())).isPresent())
+                .flatMap((constructor) -> breaks("new", constructor)),
             type.getMethods().stream().flatMap((method) -> breaks(method.getName(), method)),
             type.getFields().stream().flatMap((field) -> breaks(field.getName(), field))).flatMap((changes) -> changes);
     }
