@@ -98,7 +98,6 @@ public final class JournalHousekeeping implements Agent
             if (preparer.catchUp(throttle) ||
                 ((sealer.isFollowing() || throttle.isBehind(sealer.doneBytes())) && sealingRetry.attempt(largeSealStep)))
             {
-
                 if (0 == ++urgentSteps % URGENT_STEPS_MAX)
                 {
                     deletionRetry.attempt(deletionStep);

@@ -187,6 +187,12 @@ public final class PendingAppends implements WrittenEntries
     }
 
     @Override
+    public void add(final long position, final long epoch, final long txid, final long hlc, final long nowNs)
+    {
+        addAll(position, epoch, txid, hlc, nowNs, 1);
+    }
+
+    @Override
     public void addAll(final long position, final long epoch, final long txid, final long hlc, final long nowNs, final int count)
     {
         if (0 == size)

@@ -15,11 +15,14 @@ public interface WrittenEntries
      *
      * @param txid the txid of a frame, or {@link #NO_TXID}.
      */
-    default void add(final long position, final long epoch, final long txid, final long hlc, final long nowNs)
-    {
-        addAll(position, epoch, txid, hlc, nowNs, 1);
-    }
+    void add(long position, long epoch, long txid, long hlc, long nowNs);
 
     /** Adds entries with consecutive positions, txids and timestamps, given those of the first. */
-    void addAll(long position, long epoch, long txid, long hlc, long nowNs, int count);
+    default void addAll(final long position, final long epoch, final long txid, final long hlc, final long nowNs, final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            add(position + i, epoch, txid + i, hlc + i, nowNs);
+        }
+    }
 }
