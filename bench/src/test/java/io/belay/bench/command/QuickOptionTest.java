@@ -72,7 +72,8 @@ class QuickOptionTest
     @Test
     void shouldKeepAGivenValueThatEqualsTheUsualDefault() throws IOException
     {
-        assertEquals("This quick run takes about 3 minutes on two idle cores.", firstLine("recovery --quick --frames 10000000"));
+        assertEquals("This quick run takes about 3 minutes on two idle cores.",
+            firstLine("recovery --quick --frames 10000000 --rounds 10"));
     }
 
     @Test
