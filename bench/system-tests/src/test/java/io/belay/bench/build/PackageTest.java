@@ -171,7 +171,7 @@ class PackageTest
         try (Stream<Path> jars = Files.walk(tarred.resolve("lib")))
         {
             assertEquals(List.of(), jars.filter(Files::isRegularFile).map(tarred::relativize)
-                .filter((jar) -> !jar.getFileName().toString().matches("belay-.*|launch\\.sh"))
+                .filter((jar) -> !jar.getFileName().toString().matches("belay-.*|launch\\.sh|class-archive\\.sh|classes\\.lst"))
                 .filter((jar) -> named.stream().noneMatch((each) -> each.matches(jar)))
                 .toList());
         }
