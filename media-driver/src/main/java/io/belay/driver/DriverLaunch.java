@@ -31,6 +31,12 @@ public final class DriverLaunch
         return UdpOffload.check(config);
     }
 
+    /** Throws {@link DriverRefusedException} if the value of {@link #OFFLOAD_KEY} is malformed. */
+    public static void requireValidOffload(final DriverConfig config)
+    {
+        final boolean unused = UdpOffload.isWanted(config);
+    }
+
     /**
      * Starts the driver of a coordinator, which does not accept client secrets, and sends too little to need offload.
      *

@@ -123,7 +123,7 @@ public final class DriverCommand implements Callable<Integer>
         {
             final DriverConfig config = config();
             config.link(); // Rejects a secret that was given instead of its file's path, before anything is printed.
-            requireValidScheduling(config);
+            requireValidSettings(config);
 
             return isPrintConfig ? print(config) : run(config);
         }
@@ -137,11 +137,12 @@ public final class DriverCommand implements Callable<Integer>
     }
 
     /** A malformed value is a usage error, so that a service manager does not restart the driver. */
-    private void requireValidScheduling(final DriverConfig config)
+    private void requireValidSettings(final DriverConfig config)
     {
         try
         {
             final DriverScheduling unused = new DriverScheduling(config);
+            DriverLaunch.requireValidOffload(config);
         }
         catch (final DriverRefusedException ex)
         {

@@ -35,9 +35,10 @@ class DriverCommandTest
     }
 
     @Test
-    void shouldTreatAMalformedSchedulingValueAsAUsageError()
+    void shouldTreatAMalformedValueAsAUsageError()
     {
-        for (final String setting : new String[]{"belay.compiler.priority=LOW", "belay.cpu.driver.sender=abc"})
+        for (final String setting : new String[]{
+            "belay.compiler.priority=LOW", "belay.cpu.driver.sender=abc", "belay.driver.offload=no"})
         {
             assertEquals(2, execute("--dir", folder.resolve("driver").toString(), "-D" + setting));
             assertTrue(err.toString().contains(setting), err::toString);
