@@ -407,16 +407,26 @@ class ProcessTest
     @Test
     void shouldWaitForDriverToTimeOutKilledNodeWithSameName()
     {
+        final Child waiting = startElsewhereAfterKill("600s").awaitLine("belay: node alpha with id 1 is registered with this " +
+            "media driver but unresponsive: waiting for the driver to time it out");
+
+        assertEquals(143, waiting.terminate(), waiting::output);
+    }
+
+    @Test
+    void shouldStartOnceDriverHasTimedOutKilledNodeWithSameName()
+    {
+        startElsewhereAfterKill("15s").awaitLine("READY");
+    }
+
+    private Child startElsewhereAfterKill(final String clientTimeout)
+    {
         final Cluster cluster = solo();
-        // Longer than a process takes to start on a busy machine.
-        belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=15s",
-            "-D", "aeron.publication.unblock.timeout=30s").awaitLine("READY");
+        belay("driver", "--dir", cluster.get("aeron.dir"), "-D", "aeron.client.liveness.timeout=" + clientTimeout,
+            "-D", "aeron.publication.unblock.timeout=1200s").awaitLine("READY");
         belay("node", cluster.file(ALPHA).toString()).awaitLine("READY").kill();
-        final String elsewhere = "-Dbelay.dir=" + directory.resolve("elsewhere");
-        final Child stopped = belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("belay: node alpha with id 1 " +
-            "is registered with this media driver but unresponsive: waiting for the driver to time it out");
-        assertEquals(143, stopped.terminate(), stopped::output);
-        belay("node", cluster.file(ALPHA).toString(), elsewhere).awaitLine("READY");
+
+        return belay("node", cluster.file(ALPHA).toString(), "-Dbelay.dir=" + directory.resolve("elsewhere"));
     }
 
     @Test
