@@ -70,7 +70,8 @@ class ReleasedReadersTest
         assertEquals(BatchStorage.ALLOWED, BatchStorage.of(node.status()));
         assertRejected(old(readAll()));
 
-        restart(BatchStorage.ALLOWED);
+        await(BatchStorage.OLD_READER);
+        restart(BatchStorage.OLD_READER);
         assertRejected(old(readAll()));
 
         cluster.with("belay.journal.batches", "NEVER");
