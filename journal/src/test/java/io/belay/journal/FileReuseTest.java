@@ -192,9 +192,9 @@ class FileReuseTest
         rig.roll(PoolRig.FILES_MAX + 3);
         rig.journal.retainFrom(Long.MAX_VALUE);
         rig.idle(0);
-        assertEquals(PoolRig.FILES_MAX, rig.files(RETIRED).size());
+        assertEquals(1, rig.files(RETIRED).size());
         rig.idle(3600, () -> rig.nowNs += 160_000_000); // The process was suspended for an hour.
-        assertEquals(PoolRig.FILES_MAX, rig.files(RETIRED).size());
+        assertEquals(1, rig.files(RETIRED).size());
         rig.idle(0, () -> rig.nowNs += 160_000_000);
         assertEquals(0, rig.files(RETIRED).size());
 

@@ -30,6 +30,8 @@ public final class FilePool
 
     /** The time that housekeeping takes to zero-fill one byte of the next file during appends: about 6 MB/s. */
     private static final long ZERO_FILL_NS_PER_BYTE = 160;
+    /** Retired files exceed the size limit while they wait, and retention may retire many at once, as after a snapshot. */
+    private static final int RETIRED_FILES_MAX = 1;
     private static final long RETIRED_WAIT_NS_MIN = TimeUnit.MINUTES.toNanos(1);
     /** A process that ends within this time fills no pool unless it has needed one. */
     private static final long FILL_DELAY_NS = TimeUnit.MINUTES.toNanos(5);
@@ -118,7 +120,7 @@ public final class FilePool
         return name.startsWith(ZeroedFiles.PREFIX) || name.endsWith(RetiredFiles.SUFFIX);
     }
 
-    /** Sets the maximum number of files of each kind. It must be 0 in the write mode QUEUE. */
+    /** Sets the maximum number of zero-filled files; 0 also stops reuse. It must be 0 in the write mode QUEUE. */
     public synchronized void enable(final int countMax)
     {
         filesMax = countMax > 0 && directory.disk.overwritesInPlace(directory.path) ? countMax : 0;
@@ -155,7 +157,7 @@ public final class FilePool
         {
             retired.deleteAll();
         }
-        else if (isReusable && retired.count() < filesMax && spareBytes() >= 0)
+        else if (isReusable && retired.count() < Math.min(filesMax, RETIRED_FILES_MAX) && spareBytes() >= 0)
         {
             retired.add(file, validBytes, runningNs + Math.max(RETIRED_WAIT_NS_MIN, zeroFillNs));
         }
