@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.belay.fixture.Host;
+import io.belay.bench.network.Host;
 import io.belay.fixture.Service;
 import org.agrona.IoUtil;
 

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.belay.bench.network.Network;
 import io.belay.fixture.Cluster;
-import io.belay.fixture.Network;
 import io.belay.fixture.Service;
 import io.belay.fixture.Services;
 import org.agrona.CloseHelper;

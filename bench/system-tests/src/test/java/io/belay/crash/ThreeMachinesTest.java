@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.bench.audit.JournalFrames;
+import io.belay.bench.network.Network;
 import io.belay.fixture.Cluster;
-import io.belay.fixture.Network;
 import io.belay.fixture.Service;
 import io.belay.fixture.Services;
 import io.belay.node.CoordinatorConfig;

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 
 import io.belay.bench.audit.Append;
 import io.belay.bench.audit.History;
+import io.belay.bench.network.Host;
 import io.belay.fixture.Cluster;
-import io.belay.fixture.Host;
+import io.belay.fixture.Networks;
 import io.belay.fixture.Service;
 import io.belay.fixture.Services;
 import io.belay.node.CoordinatorConfig;
@@ -56,7 +57,7 @@ final class TradingWorkload
         host = cluster.network().host(HOST);
         host.makeAeronDirectoryPrivate();
         services = cluster.services().restartAfterExit();
-        Component.WITH_DISK.forEach((component) -> host.mountDisk(cluster.directoryOf(component.serviceName)));
+        Component.WITH_DISK.forEach((component) -> Networks.mountDiskOrSkip(host, cluster.directoryOf(component.serviceName)));
         Files.createDirectory(cluster.directoryOf("remote-reader"));
         final Path historyFile = cluster.directory().resolve("history");
         history = cluster.closeLater(History.create(historyFile, CAPACITY, 7, List.of(BTC)));

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.belay.fixture.Network;
+import io.belay.bench.network.Network;
+import io.belay.fixture.Networks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,14 +23,14 @@ class VolumeTest
     void shouldRemountWhileAnotherTestHasNamespaces() throws Exception
     {
         assumeTrue(null == Volume.whyNot(), Volume::whyNot);
-        try (Network earlier = Network.create(directory, Network.Family.IPV4, "earlier"))
+        try (Network earlier = Networks.createOrSkip(directory, Network.Family.IPV4, "earlier"))
         {
             final Path disk = directory.resolve("own");
-            earlier.host("earlier").mountDisk(disk); // Skips the test if mounts are refused.
+            Networks.mountDiskOrSkip(earlier.host("earlier"), disk); // Skips the test if mounts are refused.
             assertTrue(earlier.host("earlier").run("cat /proc/mounts").contains(disk.toString()));
 
             try (Volume volume = Volume.create(Volume.Kind.EXT4, directory, "other");
-                Network later = Network.create(directory, Network.Family.IPV4, "later"))
+                Network later = Networks.createOrSkip(directory, Network.Family.IPV4, "later"))
             {
                 final String mounts = later.host("later").run("cat /proc/mounts");
                 assertFalse(mounts.contains(volume.root().toString()), mounts);

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.network.HostLink;
+import io.belay.bench.network.Network;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Commands;
-import io.belay.fixture.Network;
 import io.belay.fixture.Service;
 import io.belay.fixture.Services;
 import io.belay.node.NodeCounters.NodeField;

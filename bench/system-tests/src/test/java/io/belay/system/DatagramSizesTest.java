@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.belay.bench.network.Host;
+import io.belay.bench.network.Network;
 import io.belay.client.BelayClient;
 import io.belay.client.Market;
 import io.belay.driver.LinkConfig;
@@ -29,8 +31,6 @@ import io.belay.driver.SecretFile;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Commands;
-import io.belay.fixture.Host;
-import io.belay.fixture.Network;
 import io.belay.fixture.Service;
 import io.belay.fixture.Services;
 import io.belay.node.CoordinatorConfig;

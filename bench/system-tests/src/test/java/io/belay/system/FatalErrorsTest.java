@@ -13,10 +13,10 @@ import java.nio.file.Path;
 import java.util.Scanner;
 import java.util.stream.Stream;
 
+import io.belay.bench.network.Host;
+import io.belay.bench.network.Network;
 import io.belay.cli.Belay;
 import io.belay.fixture.Cluster;
-import io.belay.fixture.Host;
-import io.belay.fixture.Network;
 import io.belay.fixture.Service;
 import io.belay.support.process.ExitCode;
 import io.belay.support.thread.Daemons;

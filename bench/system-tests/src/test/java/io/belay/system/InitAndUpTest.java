@@ -1,10 +1,11 @@
 package io.belay.system;
 
+import io.belay.bench.network.Host;
+import io.belay.bench.network.Network;
 import io.belay.cli.Belay;
 import io.belay.crash.RemoteTraderProgram;
 import io.belay.fixture.Child;
-import io.belay.fixture.Host;
-import io.belay.fixture.Network;
+import io.belay.fixture.Networks;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -42,7 +43,7 @@ class InitAndUpTest
     @BeforeEach
     void init() throws IOException
     {
-        network = Network.create(directory, Network.Family.IPV4, ALPHA, BETA);
+        network = Networks.createOrSkip(directory, Network.Family.IPV4, ALPHA, BETA);
         file = directory.resolve("belay.properties").toString();
         final CommandRun init = CommandRun.of("init", "--out", directory.toString(), "alpha=" + network.host(ALPHA).address(),
             "beta=" + network.host(BETA).address(), "--backup", Files.createDirectory(directory.resolve("backup")).toString(),
