@@ -14,6 +14,9 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.belay.coordination.CoordinationState;
 import io.belay.coordination.RaftPosition;
+import io.belay.sbe.group.MarkDecoder;
+import io.belay.sbe.group.MemberAppliedDecoder;
+import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -168,7 +171,13 @@ final class CoordinatorService implements ClusteredService
         final int length,
         final Header header)
     {
-        lastRequestNs = System.nanoTime();
+        // A dashboard causes a read barrier every second, which must not keep all threads polling.
+        final int templateId = length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, offset);
+        if (MarkDecoder.TEMPLATE_ID != templateId && MemberAppliedDecoder.TEMPLATE_ID != templateId)
+        {
+            lastRequestNs = System.nanoTime();
+        }
+
         final long term = session
             .wrapAndApplyHeader(buffer, offset - AeronCluster.SESSION_HEADER_LENGTH, headerDecoder)
             .leadershipTermId();
