@@ -27,6 +27,7 @@
     <module>bench</module>
     <module>bench/peers</module>
     <module>bench/crash</module>
+    <module>bench/site</module>
   </modules>
 
   <properties>

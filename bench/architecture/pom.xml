@@ -22,7 +22,7 @@
     <!-- With their dependencies, these are all modules. They are built first, but are not on the class path. -->
     <dependency>
       <groupId>io.belay</groupId>
-      <artifactId>belay-crash</artifactId>
+      <artifactId>belay-site</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

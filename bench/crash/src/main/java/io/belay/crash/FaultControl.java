@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Controls the fault library that is preloaded into the processes of one machine, through a memory-mapped file. The layout of
  * that file is documented in {@code faults.c}.
  */
-final class FaultControl implements AutoCloseable
+public final class FaultControl implements AutoCloseable
 {
     private static final int CLOCK_OFFSET_NS = 0;
     private static final int MODE = 8;
@@ -51,7 +51,7 @@ final class FaultControl implements AutoCloseable
         buffer = new UnsafeBuffer(mapped);
     }
 
-    static FaultControl create(final Path path)
+    public static FaultControl create(final Path path)
     {
         return new FaultControl(path.toAbsolutePath(), IoUtil.mapNewFile(path.toFile(), LENGTH));
     }
@@ -61,7 +61,7 @@ final class FaultControl implements AutoCloseable
         return path;
     }
 
-    void clockOffsetNs(final long offsetNs)
+    public void clockOffsetNs(final long offsetNs)
     {
         buffer.putLongVolatile(CLOCK_OFFSET_NS, offsetNs);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * The native library that is preloaded into the processes under test to inject disk and clock faults. It is compiled on the
  * machine that runs the harness.
  */
-final class FaultLibrary
+public final class FaultLibrary
 {
     private static final List<String> COMPILERS = List.of("cc", "gcc", "clang");
 
@@ -22,12 +22,12 @@ final class FaultLibrary
     }
 
     /** Returns the reason why the library cannot be compiled on this machine, or null if it can. */
-    static String whyNot()
+    public static String whyNot()
     {
         return COMPILERS.stream().anyMatch(SystemProgram::exists) ? null : "no C compiler";
     }
 
-    static FaultLibrary compile(final Path directory) throws IOException
+    public static FaultLibrary compile(final Path directory) throws IOException
     {
         final Path source = directory.resolve("faults.c");
         try (InputStream in = FaultLibrary.class.getResourceAsStream("faults.c"))
@@ -43,7 +43,7 @@ final class FaultLibrary
     }
 
     /** Returns the environment variables for a process under test, as arguments for {@code env}. */
-    List<String> environment(final FaultControl control, final boolean hasDisk)
+    public List<String> environment(final FaultControl control, final boolean hasDisk)
     {
         return List.of(
             "LD_PRELOAD=" + path, "FAULTS_CONTROL=" + control.path(), "FAULTS_DISK=" + (hasDisk ? "1" : "0"));

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * Runs system programs to completion.
  */
-final class SystemProgram
+public final class SystemProgram
 {
     private static final long TIMEOUT_S = 180;
 
@@ -28,7 +28,7 @@ final class SystemProgram
     }
 
     /** Returns the reason why these programs cannot be run as root on this machine, or null if they can. */
-    static String whyNotAsRoot(final String... names)
+    public static String whyNotAsRoot(final String... names)
     {
         return !"root".equals(System.getProperty("user.name")) ? "needs root" :
             Stream.of(names).filter((name) -> !exists(name)).map((name) -> "no " + name).findFirst().orElse(null);
@@ -53,7 +53,7 @@ final class SystemProgram
      * @return the program's output.
      * @throws IOException if the program fails; the message includes its output.
      */
-    static String run(final String... command) throws IOException
+    public static String run(final String... command) throws IOException
     {
         final String program = find(command[0]);
         if (null == program)

@@ -1,14 +1,11 @@
 package io.belay.crash;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -106,17 +103,10 @@ final class Volume implements AutoCloseable
         }
     }
 
-    /** Shuts file systems down without a flush, one immediately after the other. Data that has not reached the device is lost. */
+    /** Cuts the power of the volumes, one immediately after the other. */
     static void cutPower(final List<Volume> volumes) throws IOException
     {
-        final List<String> command = new ArrayList<>();
-        try (InputStream script = Volume.class.getResourceAsStream("power-cut.pl"))
-        {
-            command.addAll(List.of("perl", "-e", new String(script.readAllBytes(), StandardCharsets.UTF_8)));
-        }
-
-        volumes.forEach((volume) -> command.add(volume.mountPoint.resolve(SWITCH).toString()));
-        SystemProgram.run(command.toArray(new String[0]));
+        PowerCut.of(volumes.stream().map((volume) -> volume.mountPoint.resolve(SWITCH)).toList());
     }
 
     /** Remounts the file system after a power cut, once no process uses it. */

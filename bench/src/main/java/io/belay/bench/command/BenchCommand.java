@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
         ChangesCommand.class,
         RecoveryCommand.class,
         FaultsCommand.class,
+        SiteCommand.class,
         FanoutCommand.class,
         LinksCommand.class,
         StartUpCommand.class,

@@ -17,6 +17,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameHandler;
 import io.belay.fanout.ReaderException;
 import io.belay.node.cli.ExitCodes;
+import io.belay.runner.Gateway;
 import io.belay.runner.ReplicaStatus;
 import io.belay.runner.Role;
 import io.belay.support.child.ChildProcess;
@@ -78,7 +79,8 @@ final class EngineDemo extends Demo
         // The primary takes only the first snapshot, so any later one is the standby's.
         awaitReplicas("the primary has stored no snapshot", () -> all((status) -> status.snapshotTxid() > 0));
         final long firstSnapshotTxid = highest().snapshotTxid();
-        gateway.start(directories.aeron().toString(), new EngineRequests(file, config.seed()), config.rate());
+        gateway.start(new Gateway.Context().aeronDirectoryName(directories.aeron().toString()),
+            new EngineRequests(file, config.seed()), config.rate());
         screen.step("gateway", text("sends %,.0f requests/s to market %s: limit orders, some with a lifetime, " +
             "immediate-or-cancel orders and cancels", config.rate(), ORDERS));
         awaitRunning("the standby has stored no snapshot", () -> all((status) -> status.snapshotTxid() > firstSnapshotTxid));

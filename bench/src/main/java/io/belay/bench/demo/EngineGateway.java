@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Sends requests to the matching engine at a steady rate, on a thread of its own, and records the replies. It has no code for
  * failovers: the {@link Gateway} finds the new primary, and sends again what may have been lost.
  */
-final class EngineGateway
+public final class EngineGateway
 {
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -35,14 +35,14 @@ final class EngineGateway
     private volatile boolean isAbandoned;
 
     /** A reply. The response is null if the reply has none. */
-    record Received(long sequence, Reply.Code code, long txid, Response response)
+    public record Received(long sequence, Reply.Code code, long txid, Response response)
     {
     }
 
-    void start(final String aeronDirectory, final Supplier<Request> requests, final double rate)
+    /** @param context a context that says how to reach the engine. */
+    public void start(final Gateway.Context context, final Supplier<Request> requests, final double rate)
     {
-        final Gateway.Context context = new Gateway.Context()
-            .aeronDirectoryName(aeronDirectory)
+        context
             .market(EngineDemo.ORDERS)
             .replyHandler(this::onReply)
             .connectTimeout(Duration.ofMillis(Demo.TIMEOUT_MS));
@@ -85,12 +85,12 @@ final class EngineGateway
         replyCount.incrementAndGet();
     }
 
-    long sentCount()
+    public long sentCount()
     {
         return sentCount.get();
     }
 
-    long replyCount()
+    public long replyCount()
     {
         return replyCount.get();
     }
@@ -102,29 +102,29 @@ final class EngineGateway
     }
 
     /** Stops sending. The thread ends when all requests have their replies. */
-    void stop()
+    public void stop()
     {
         isStopping = true;
     }
 
     /** Ends the thread without waiting for replies. */
-    void abandon()
+    public void abandon()
     {
         isAbandoned = true;
     }
 
-    boolean hasStopped()
+    public boolean hasStopped()
     {
         return result.isDone();
     }
 
     /** Returns the replies in the order of their arrival. The gateway must have stopped. */
-    List<Received> replies()
+    public List<Received> replies()
     {
         return replies;
     }
 
-    void requireNoFailure() throws RunException
+    public void requireNoFailure() throws RunException
     {
         final Throwable failure = result.handle((none, thrown) -> null == thrown ? null : thrown.getCause()).getNow(null);
         if (null != failure)

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * <li>Hidden executions, auction trades and halts concern no visible order, and are skipped.</li>
  * </ul>
  */
-final class EngineRequests implements Supplier<Request>
+public final class EngineRequests implements Supplier<Request>
 {
     private static final int ORDERS_PER_LIFETIME = 10;
     private static final int[] LIFETIMES_MS = {10, 50, 250, 1_000};
@@ -38,7 +38,7 @@ final class EngineRequests implements Supplier<Request>
     private long orderCount;
 
     /** Creates the requests for a file from {@link #read}, or for synthetic events if the file is null. */
-    EngineRequests(final LobsterFile file, final long seed)
+    public EngineRequests(final LobsterFile file, final long seed)
     {
         flow = null == file ? new GeneratedFlow(seed, EngineDemo.RATE_DEFAULT) : new LobsterFlow(file);
     }

@@ -18,10 +18,10 @@ import java.util.stream.IntStream;
  * @param balances the balances by the keys of their accounts.
  * @param receipts the keys of the receipts of committed transfers.
  */
-record Ledger(Map<String, Long> balances, Set<String> receipts)
+public record Ledger(Map<String, Long> balances, Set<String> receipts)
 {
     /** Reads all shards in one scan. */
-    static Ledger read(final BelayStore store)
+    public static Ledger read(final BelayStore store)
     {
         final Ledger ledger = new Ledger(new TreeMap<>(), new HashSet<>());
         for (final Item item : store.scan(Range.all()))
@@ -41,7 +41,7 @@ record Ledger(Map<String, Long> balances, Set<String> receipts)
     }
 
     /** Returns what the store must contain after each of the transfers has taken effect once. */
-    static Ledger after(final List<Transfer> transfers)
+    public static Ledger after(final List<Transfer> transfers)
     {
         final Ledger ledger = new Ledger(new TreeMap<>(), new HashSet<>());
         IntStream.range(0, Transfer.ACCOUNT_COUNT)
@@ -56,13 +56,13 @@ record Ledger(Map<String, Long> balances, Set<String> receipts)
         return ledger;
     }
 
-    long total()
+    public long total()
     {
         return balances.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the number of receipts that the other ledger lacks. */
-    long countMissingFrom(final Ledger other)
+    public long countMissingFrom(final Ledger other)
     {
         return receipts.stream().filter((receipt) -> !other.receipts.contains(receipt)).count();
     }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * Expiries depend on time, so this run uses the timestamps of the log's frames, and applies each request at the frame that its
  * reply names. It takes nothing else from the replicated run: the requests are generated again, and the timers are its own.
  */
-final class ReferenceRun implements OrderBook.Effects
+public final class ReferenceRun implements OrderBook.Effects
 {
     /** The limit that {@link io.belay.runner.Step#schedule} documents. */
     private static final int TIMERS_PER_FRAME = 1024;
@@ -56,7 +56,7 @@ final class ReferenceRun implements OrderBook.Effects
      * @param replies      the replies that it has received.
      * @param frameTimesMs the time of each frame of the log, from txid 1.
      */
-    static ReferenceRun of(
+    public static ReferenceRun of(
         final Supplier<Request> requests, final long count, final List<Received> replies, final List<Long> frameTimesMs)
     {
         final ReferenceRun run = new ReferenceRun(frameTimesMs);
@@ -109,12 +109,12 @@ final class ReferenceRun implements OrderBook.Effects
         }
     }
 
-    List<Response> responses()
+    public List<Response> responses()
     {
         return responses;
     }
 
-    List<Trade> trades()
+    public List<Trade> trades()
     {
         return trades;
     }
@@ -125,7 +125,7 @@ final class ReferenceRun implements OrderBook.Effects
     }
 
     /** Describes the first violation of "each request has one reply, in order", or returns an empty string. */
-    static String replyOrderViolation(final long requestCount, final List<Received> replies)
+    public static String replyOrderViolation(final long requestCount, final List<Received> replies)
     {
         for (int i = 0; i < replies.size(); i++)
         {
@@ -141,7 +141,7 @@ final class ReferenceRun implements OrderBook.Effects
     }
 
     /** Describes the first difference between two lists, or returns an empty string if they are equal. */
-    static <T> String difference(final List<T> expected, final List<T> actual)
+    public static <T> String difference(final List<T> expected, final List<T> actual)
     {
         for (int i = 0; i < Math.min(expected.size(), actual.size()); i++)
         {

@@ -12,11 +12,11 @@ import java.util.SplittableRandom;
  *
  * @param id identifies the transfer among those of all clients.
  */
-record Transfer(String id, int from, int to, long amount)
+public record Transfer(String id, int from, int to, long amount)
 {
-    static final int ACCOUNT_COUNT = 90;
+    public static final int ACCOUNT_COUNT = 90;
     static final long OPENING_BALANCE = 1_000;
-    static final long TOTAL = ACCOUNT_COUNT * OPENING_BALANCE;
+    public static final long TOTAL = ACCOUNT_COUNT * OPENING_BALANCE;
     /** The first of the accounts that pay most transfers. The others follow it, up to the last account. */
     static final int FIRST_HOT_ACCOUNT = 80;
     /** The value of the receipt of a transfer that has committed. */
@@ -26,7 +26,7 @@ record Transfer(String id, int from, int to, long amount)
     private static final int HOT_PERCENT = 80;
     private static final int AMOUNT_MAX = 50;
 
-    static String accountKey(final int account)
+    public static String accountKey(final int account)
     {
         return Demo.text("account/%02d", account);
     }
@@ -36,7 +36,7 @@ record Transfer(String id, int from, int to, long amount)
         return item.key().length == accountKey(0).length();
     }
 
-    static Transfer draw(final String id, final SplittableRandom random)
+    public static Transfer draw(final String id, final SplittableRandom random)
     {
         final int from = random.nextInt(random.nextInt(100) < HOT_PERCENT ? FIRST_HOT_ACCOUNT : 0, ACCOUNT_COUNT);
 

@@ -36,7 +36,7 @@ public final class TransferClient
     {
     }
 
-    private TransferClient(final BelayStore store, final OutputStream log)
+    public TransferClient(final BelayStore store, final OutputStream log)
     {
         this.store = store;
         this.log = log;
@@ -69,7 +69,8 @@ public final class TransferClient
         log.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private boolean commit(final Transfer transfer) throws IOException
+    /** Makes a transfer, and returns whether it has committed. An unknown result is resolved first. */
+    public boolean commit(final Transfer transfer) throws IOException
     {
         try
         {
@@ -101,7 +102,8 @@ public final class TransferClient
         }
     }
 
-    private static void requireTransient(final StoreException failure)
+    /** Throws the failure unless a later request may succeed. */
+    public static void requireTransient(final StoreException failure)
     {
         if (Result.UNKNOWN != failure.result() && !TRANSIENT.contains(failure.result()))
         {

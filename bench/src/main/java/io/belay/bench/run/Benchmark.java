@@ -63,7 +63,7 @@ public abstract class Benchmark implements Callable<Integer>
         try
         {
             final int exitCode =
-                measure(new Findings(spec.name(), null == directory ? newDirectory() : directory, screen, quick));
+                measure(new Findings(spec.name(), null == directory ? newDirectory(spec.name()) : directory, screen, quick));
             if (quick.isQuick())
             {
                 screen.line(QuickOption.REMARK);
@@ -83,12 +83,13 @@ public abstract class Benchmark implements Callable<Integer>
         }
     }
 
-    private Path newDirectory()
+    /** Returns the default directory for a run of a benchmark. */
+    public static Path newDirectory(final String name)
     {
         final String time = LocalDateTime.now(ZoneId.systemDefault())
             .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
 
-        return Path.of("belay-out", "bench-" + spec.name() + "-" + time + "-" + ProcessHandle.current().pid());
+        return Path.of("belay-out", "bench-" + name + "-" + time + "-" + ProcessHandle.current().pid());
     }
 
     /** Writes the requested output files. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.TypeConversionException;
  */
 public final class Duration implements ITypeConverter<Duration>
 {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m)");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h)");
 
     private final long ns;
 
@@ -53,7 +53,8 @@ public final class Duration implements ITypeConverter<Duration>
         {
             case "ms" -> 1e6;
             case "s" -> 1e9;
-            default -> 60e9;
+            case "m" -> 60e9;
+            default -> 3600e9;
         };
 
         return new Duration((long)(Double.parseDouble(matcher.group(1)) * unitNs));

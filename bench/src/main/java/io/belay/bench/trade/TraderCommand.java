@@ -53,6 +53,9 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
     @Option(names = "--resend", description = "Lets the client automatically retry appends that are refused or get no response.")
     private boolean isResending;
 
+    @Option(names = "--remote", description = "Follows a market to an owner on another machine.")
+    private boolean isRemote;
+
     @Option(names = "--batch", description = "Sends appends in batches.")
     private boolean isBatching;
 
@@ -119,7 +122,7 @@ public final class TraderCommand implements SubCommand, Callable<Integer>
         {
             final long burstNs = TimeUnit.MILLISECONDS.toNanos(burstMs);
             final TradingProcess trader = new TradingProcess(
-                new TraderConnector(nodes, isResending, isBatching, 0 == burstNs), markets,
+                new TraderConnector(nodes, isResending, isBatching, 0 == burstNs).remote(isRemote), markets,
                 new Orders(flows(), schedule(), 2 * burstNs, history.lengthMax(), seed),
                 history, (outcome, dueNs) -> measure(latencies, outcome, dueNs), burstNs);
             if (null != latencies)

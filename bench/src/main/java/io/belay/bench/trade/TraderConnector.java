@@ -20,6 +20,7 @@ final class TraderConnector
     private final boolean isBatching;
     private final boolean isLatencySensitive;
     private int current;
+    private boolean isRemote;
 
     /**
      * Creates the connector.
@@ -41,6 +42,13 @@ final class TraderConnector
         this.isLatencySensitive = isLatencySensitive;
     }
 
+    /** Lets the client follow a market to an owner on another machine. */
+    TraderConnector remote(final boolean isAllowed)
+    {
+        isRemote = isAllowed;
+        return this;
+    }
+
     boolean isResending()
     {
         return isResending;
@@ -60,6 +68,7 @@ final class TraderConnector
             .clientName("trader")
             .window(history.kept())
             .batchAppends(isBatching)
+            .remote(isRemote)
             .resendBufferLength(isResending ? RESEND_BUFFER_LENGTH : 0)
             .outcomeTimeoutNs(isResending ? 90_000_000_000L : 1_000_000_000L)
             .connectTimeoutNs(isResending ? 20_000_000_000L : 2_000_000_000L)

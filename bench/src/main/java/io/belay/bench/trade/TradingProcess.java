@@ -245,7 +245,8 @@ final class TradingProcess implements OutcomeHandler
         // An append must be recorded in the history before it leaves. A claim is not sent until its commit, and a batched append
         // not until the next call to the client.
         final boolean isBatched = connector.isBatching() && client.inFlight() > 0;
-        final long sequence = isBatched ? market.append(orders.bytes(), 0, length) : market.claim(length);
+        final boolean fitsClaim = length <= market.claimLengthMax();
+        final long sequence = isBatched ? market.append(orders.bytes(), 0, length) : market.claim(fitsClaim ? length : 1);
         if (Market.TRY_LATER == sequence)
         {
             return false;
@@ -255,10 +256,18 @@ final class TradingProcess implements OutcomeHandler
             orders.latencyStartNs(nowNs), orders.bytes(), length);
         orders.sent();
         hasBegun = unconfirmedMarkets.isEmpty();
-        if (!isBatched)
+        if (!isBatched && fitsClaim)
         {
             market.buffer().putBytes(market.offset(), orders.bytes(), 0, length);
             market.commit();
+        }
+        else if (!isBatched)
+        {
+            market.abort(); // The claim has only revealed the sequence.
+            while (client.isUsable() && Market.TRY_LATER == market.append(orders.bytes(), 0, length))
+            {
+                client.await(BLOCKED_WAIT_NS);
+            }
         }
 
         return true;

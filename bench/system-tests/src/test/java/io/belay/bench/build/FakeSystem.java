@@ -22,7 +22,7 @@ final class FakeSystem
         mkdir -p bench/target/belay
         echo built >bench/target/belay/belay.jar
         echo 'built by Maven'
-        mkdir -p bench/jmh/target bench/peers/target bench/crash/target bench/simulator/target""";
+        mkdir -p bench/jmh/target bench/peers/target bench/crash/target bench/site/target bench/simulator/target""";
 
     private static final List<String> SMALL_TOOLS = List.of(
         "sh", "sed", "awk", "find", "grep", "sort", "paste", "cat", "rm", "mv", "cp", "mkdir", "touch", "dirname", "readlink",

@@ -1,0 +1,27 @@
+package io.belay.site;
+
+import java.util.Locale;
+
+/** The claims that the test checks. */
+enum Check
+{
+    WRITES("every acknowledged write exists exactly once"),
+    TRADES("the replies and the trades match the orders"),
+    ACCOUNTS("the accounts keep their total"),
+    RECOVERY("after each event, every workload resumes and the site returns to full health"),
+    HEALTH("an outage is shown and alerted, and a healthy site raises no alert"),
+    RESOURCES("memory, descriptors, threads, shared memory and disk use level off"),
+    REBUILD("the site that is rebuilt from the backup has the data, and works");
+
+    final String claim;
+
+    Check(final String claim)
+    {
+        this.claim = claim;
+    }
+
+    String word()
+    {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

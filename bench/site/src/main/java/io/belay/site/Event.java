@@ -1,0 +1,53 @@
+package io.belay.site;
+
+import io.belay.bench.process.RunException;
+import io.belay.node.cli.ExitCodes;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** The kinds of events. */
+enum Event
+{
+    RESTART_SERVICE, UPGRADE_APPLICATION, STOP_APPLICATION, ROLL_MACHINES, KILL_MACHINE, REPLACE_DISK, FILL_DISK, DAMAGE_FILE,
+    PARTITION_LINK, SET_CLOCK, ROTATE_SECRET, MOVE_RANGE, STOP_S3;
+
+    String word()
+    {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the named events, or all if there are no names. */
+    static List<Event> select(final List<String> words) throws RunException
+    {
+        final List<String> known = Stream.of(values()).map(Event::word).toList();
+        for (final String word : words)
+        {
+            if (!known.contains(word))
+            {
+                throw new RunException(
+                    ExitCodes.USAGE, "--only: there is no event '" + word + "'; choose from " + String.join(", ", known));
+            }
+        }
+
+        return Stream.of(values()).filter((event) -> words.isEmpty() || words.contains(event.word())).toList();
+    }
+
+    /** Returns an endless sequence in which every event occurs once before any is repeated. */
+    static Iterator<Event> sequence(final List<Event> events, final long seed)
+    {
+        final Random random = new Random(seed);
+
+        return Stream.generate(() ->
+        {
+            final List<Event> shuffled = new ArrayList<>(events);
+            Collections.shuffle(shuffled, random);
+            return shuffled;
+        }).flatMap(List::stream).iterator();
+    }
+}

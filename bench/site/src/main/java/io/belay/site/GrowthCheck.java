@@ -1,0 +1,54 @@
+package io.belay.site;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** Finds resources that do not level off. */
+final class GrowthCheck
+{
+    private static final int PARTS = 3;
+
+    private GrowthCheck()
+    {
+    }
+
+    /**
+     * Divides the healthy samples of a period into thirds. A resource grows if its median rises by more than its tolerance from
+     * the first third to the last, with at least a quarter of that rise in each step. A warm-up or a single step does not count.
+     */
+    static List<String> growingResources(final List<Usage> period)
+    {
+        final List<Usage> healthy = period.stream().filter(Usage::isHealthy).toList();
+        if (healthy.size() < PARTS)
+        {
+            return List.of("the site was healthy too rarely to judge its resources");
+        }
+
+        final List<String> failures = new ArrayList<>();
+        healthy.get(healthy.size() - 1).values().forEach((resource, last) -> last.keySet().forEach((name) ->
+        {
+            final List<Long> amounts = healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).get(name))
+                .filter(Objects::nonNull).toList();
+            final long[] medians = IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part)).toArray();
+            final long rise = medians[2] - medians[0];
+            if (rise > resource.tolerance && 4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
+            {
+                failures.add(name + " keeps using more " + resource.text + ": " + Arrays.toString(medians));
+            }
+        }));
+
+        return failures;
+    }
+
+    private static long median(final List<Long> amounts, final int part)
+    {
+        final int start = part * amounts.size() / PARTS;
+        final int length = Math.max(1, amounts.size() / PARTS);
+
+        return amounts.subList(start, start + length).stream().sorted().toList().get(length / 2);
+    }
+}

@@ -1,0 +1,224 @@
+package io.belay.site;
+
+import io.belay.bench.network.Host;
+import io.belay.bench.process.RunProcesses;
+import io.belay.crash.FaultControl;
+import io.belay.crash.PowerCut;
+import io.belay.support.child.ChildProcess;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A server of the site: its disk, its clock, {@code belay up}, and the user's programs that run beside it. */
+final class Machine
+{
+    static final String DRIVER_DIRECTORY = "/dev/shm/belay";
+
+    private static final Pattern SERVICE_START = Pattern.compile("(\\w+) +\\| starting with pid (\\d+)");
+    private static final String UP = "up";
+
+    private final Shell shell;
+    private final FaultControl clock;
+    private final Timeline timeline;
+    private final Map<String, Supplier<List<String>>> programs = new LinkedHashMap<>();
+    private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
+    private final Map<String, Long> servicePids = new ConcurrentHashMap<>();
+
+    Machine(final Shell shell, final FaultControl clock, final Timeline timeline)
+    {
+        this.shell = shell;
+        this.clock = clock;
+        this.timeline = timeline;
+        host().mountDisk(disk());
+        host().run("mount -o remount,size=2g /dev/shm");
+    }
+
+    String name()
+    {
+        return host().name();
+    }
+
+    Shell shell()
+    {
+        return shell;
+    }
+
+    Host host()
+    {
+        return shell.host();
+    }
+
+    Path disk()
+    {
+        return shell.home().resolve("disk");
+    }
+
+    Path dataDirectory()
+    {
+        return disk().resolve("data");
+    }
+
+    /** Returns the path through which this process reaches the node's journal. */
+    Path journal()
+    {
+        return host().resolve(dataDirectory().resolve("journal"));
+    }
+
+    void setClockOffset(final int seconds)
+    {
+        clock.clockOffsetNs(TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    /** Adds or replaces a program that starts with the machine. */
+    void install(final String name, final Supplier<List<String>> command)
+    {
+        programs.put(name, command);
+    }
+
+    void start() throws IOException, InterruptedException
+    {
+        launchServices();
+        awaitServices();
+        startPrograms();
+    }
+
+    void launchServices() throws IOException
+    {
+        running.put(UP, shell.start(UP, shell.installation().belay(
+            List.of(UP, shell.configFile(SiteSetup.CONFIGURATION).toString(), "--dir", dataDirectory().toString())),
+            this::onSupervisorLine));
+    }
+
+    private void onSupervisorLine(final String line)
+    {
+        final Matcher start = SERVICE_START.matcher(line);
+        if (start.find() && null != servicePids.put(start.group(1), Long.parseLong(start.group(2))))
+        {
+            timeline.fail(Check.RECOVERY, "the service " + start.group(1) + " on " + name() + " has exited unexpectedly");
+        }
+    }
+
+    void awaitServices() throws IOException, InterruptedException
+    {
+        final ChildProcess up = running.get(UP);
+        if (!up.awaitReady(Wait.TIMEOUT_MS))
+        {
+            throw new IOException("'belay up' on " + name() + " is not ready: " + up.lastOutput());
+        }
+    }
+
+    void startPrograms() throws IOException
+    {
+        for (final String name : programs.keySet())
+        {
+            startProgram(name);
+        }
+    }
+
+    void startProgram(final String name) throws IOException
+    {
+        running.put(name, shell.start(name, programs.get(name).get(), RunProcesses.IGNORE));
+    }
+
+    boolean isReady()
+    {
+        return running.values().stream().allMatch((program) -> program.isAlive() && program.isReady());
+    }
+
+    /** Reports the programs that have exited, and starts them again, as a user's supervisor would. */
+    void restartExitedPrograms() throws IOException
+    {
+        for (final String name : programs.keySet())
+        {
+            final ChildProcess program = running.get(name);
+            if (null != program && !program.isAlive())
+            {
+                timeline.fail(Check.RECOVERY, program.name() + " has exited unexpectedly: " + program.lastOutput());
+                program.close();
+                startProgram(name);
+            }
+        }
+    }
+
+    /** Sends SIGTERM, and waits for the exit. */
+    void stopProgram(final String name) throws IOException, InterruptedException
+    {
+        try (ChildProcess program = running.remove(name))
+        {
+            ProcessHandle.of(program.pid()).ifPresent(ProcessHandle::destroy);
+            if (!program.awaitExit(Wait.TIMEOUT_MS))
+            {
+                throw new IOException(program.name() + " has not stopped after SIGTERM");
+            }
+        }
+    }
+
+    void stop() throws IOException, InterruptedException
+    {
+        for (final String name : programs.keySet())
+        {
+            stopProgram(name);
+        }
+
+        stopProgram(UP);
+        servicePids.clear();
+    }
+
+    List<String> services()
+    {
+        return servicePids.keySet().stream().sorted().toList();
+    }
+
+    /** Sends a signal to a service, and waits until {@code belay up} has started it again. */
+    void restartService(final String service, final String signal) throws IOException, InterruptedException
+    {
+        host().run("kill -s $1 $2", signal, servicePids.remove(service));
+        Wait.require(() -> servicePids.containsKey(service), () -> "'belay up' has not restarted " + service);
+    }
+
+    /** Kills all processes, and loses the shared memory and whatever was not fsynced. */
+    void cutPower() throws IOException, InterruptedException
+    {
+        final List<ProcessHandle> processes = pids().values().stream().flatMap((pid) -> ProcessHandle.of(pid).stream()).toList();
+        host().run("kill -s STOP \"$@\" || :", pids().values().toArray());
+        // Only the disk has this file, so the power cut can never hit the file system under the mount point.
+        host().run("mountpoint \"$1\"; touch \"$1/power-switch\"", disk());
+        PowerCut.of(List.of(host().resolve(disk().resolve("power-switch"))));
+        processes.forEach(ProcessHandle::destroyForcibly);
+        running.values().forEach(ChildProcess::close);
+        running.clear();
+        servicePids.clear();
+        // The open descriptor keeps the loop device attached. The disk is busy until the last process has exited.
+        host().run("""
+            device=$(findmnt -no SOURCE "$1")
+            exec 3<"$device"
+            timeout 60 sh -c 'until umount "$0"; do sleep 0.1; done' "$1"
+            mount "$device" "$1"
+            find /dev/shm -mindepth 1 -maxdepth 1 ! -path "$2" -exec rm -rf {} +
+            """, disk(), host().aeronDirectory().getParent());
+    }
+
+    void replaceDisk()
+    {
+        host().run("umount -l \"$1\"", disk());
+        host().mountDisk(disk());
+    }
+
+    /** Returns the pids of the supervisor, the services and the programs, by their names. Any thread may call it. */
+    Map<String, Long> pids()
+    {
+        final Map<String, Long> pids = new TreeMap<>(servicePids);
+        running.forEach((name, program) -> pids.put(name, program.pid()));
+
+        return pids;
+    }
+}

@@ -1,0 +1,289 @@
+package io.belay.site;
+
+import io.belay.bench.demo.Transfer;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Causes the events, waits until the monitoring shows them, and repairs as the manual says. */
+final class Operator
+{
+    private static final long ALERT_TIMEOUT_MS = 90_000;
+    private static final int CLOCK_ERROR_S = 30;
+    private static final long DAMAGE_OFFSET = 2 << 20;
+
+    private final Site site;
+    private final Monitor monitor;
+    private final Timeline timeline;
+    private final SplittableRandom random;
+    private Event current;
+    private boolean isRangeMoved;
+
+    Operator(final Site site, final Monitor monitor, final Timeline timeline, final long seed)
+    {
+        this.site = site;
+        this.monitor = monitor;
+        this.timeline = timeline;
+        random = new SplittableRandom(seed);
+    }
+
+    void perform(final Event event) throws IOException, InterruptedException
+    {
+        current = event;
+        switch (event)
+        {
+            case RESTART_SERVICE -> restartServices();
+            case UPGRADE_APPLICATION -> upgradeApplication();
+            case STOP_APPLICATION -> stopApplication();
+            case ROLL_MACHINES -> rollMachines();
+            case KILL_MACHINE -> killMachine(oneOf(site.machines()));
+            case REPLACE_DISK -> replaceDisk(oneOf(site.machines()));
+            case FILL_DISK -> fillDisk(oneOf(site.nodes()));
+            case DAMAGE_FILE -> damageFile(oneOf(site.pair()));
+            case PARTITION_LINK -> partition(oneOf(site.nodes()));
+            case SET_CLOCK -> setClock(oneOf(site.machines()), oneOf(List.of(CLOCK_ERROR_S, -CLOCK_ERROR_S)));
+            case ROTATE_SECRET -> rotateSecret();
+            case MOVE_RANGE -> moveRange();
+            case STOP_S3 -> stopS3();
+        }
+
+        monitor.awaitRecovery();
+    }
+
+    private <T> T oneOf(final List<T> choices)
+    {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private void announce(final String text)
+    {
+        timeline.begin(current.word(), text);
+    }
+
+    /** There are many services, so each event restarts three, one after another. */
+    private void restartServices() throws IOException, InterruptedException
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            final Machine machine = oneOf(site.machines());
+            final String service = oneOf(machine.services());
+            final String signal = oneOf(List.of("TERM", "KILL"));
+            announce("SIG" + signal + " to " + service + " on " + machine.name());
+            machine.restartService(service, signal);
+            monitor.awaitRecovery();
+        }
+    }
+
+    private void upgradeApplication() throws IOException, InterruptedException
+    {
+        announce("version " + site.installNextEngineVersion() + " of the matching engine, first on the standby");
+        for (final Machine machine :
+            site.pair().stream().sorted(Comparator.comparing((each) -> monitor.isOwner(each, SiteSetup.ORDERS))).toList())
+        {
+            machine.stopProgram(Site.ENGINE);
+            machine.startProgram(Site.ENGINE);
+            monitor.awaitRecovery();
+        }
+    }
+
+    private void stopApplication() throws IOException, InterruptedException
+    {
+        announce("both replicas of the matching engine");
+        for (final Machine machine : site.pair())
+        {
+            machine.stopProgram(Site.ENGINE);
+        }
+
+        expectOutage("BelayStateMachineDown");
+        for (final Machine machine : site.pair())
+        {
+            machine.startProgram(Site.ENGINE);
+        }
+    }
+
+    private void rollMachines() throws IOException, InterruptedException
+    {
+        for (final Machine machine : site.machines())
+        {
+            announce("stop and start " + machine.name());
+            machine.stop();
+            machine.start();
+            monitor.awaitRecovery();
+        }
+    }
+
+    private void killMachine(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("cut the power of " + machine.name());
+        machine.cutPower();
+        expectOutage("BelayMetricsDown");
+        expectProgressWithout(machine);
+        machine.start();
+    }
+
+    private void replaceDisk(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("start " + machine.name() + " on an empty disk");
+        machine.stop();
+        machine.replaceDisk();
+        expectOutage(site.nodes().contains(machine) ? "BelayMarketsOnOneDisk" : "BelayCoordinatorAway");
+        machine.start();
+    }
+
+    /** A node that reuses its journal files may need no free space, so this is not always an outage. */
+    private void fillDisk(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("on " + machine.name());
+        machine.host().fill(machine.disk());
+        expectAlert("BelayDiskFillsUp");
+        TimeUnit.SECONDS.sleep(random.nextInt(30));
+        expectProgressWithout(machine);
+        machine.host().free(machine.disk());
+    }
+
+    private void damageFile(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("one byte of a sealed journal file on " + machine.name());
+        Wait.require(() -> null != newestSealedFile(machine) && !monitor.latest().alerts().contains("BelayDamageFound"),
+            () -> "there is no sealed file, or the alert about earlier damage still fires");
+        final Path path = newestSealedFile(machine);
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rws"))
+        {
+            file.seek(DAMAGE_OFFSET);
+            final int original = file.read();
+            file.seek(DAMAGE_OFFSET);
+            file.write(~original);
+        }
+
+        expectAlert("BelayDamageFound");
+        monitor.awaitRecovery();
+        machine.shell().belay("verify", machine.dataDirectory().toString());
+    }
+
+    /** Returns a file that the running node has filled, or null. */
+    private static Path newestSealedFile(final Machine machine) throws IOException
+    {
+        try (Stream<Path> files = Files.list(machine.journal().resolve("queue")))
+        {
+            return files.map(Path::toString).filter((name) -> name.endsWith(".summary")).max(Comparator.naturalOrder())
+                .map((name) -> Path.of(name.replaceFirst("summary$", "cq4"))).orElse(null);
+        }
+    }
+
+    /** The office still reaches all machines, so its clients must find out which of them can serve them. */
+    private void partition(final Machine machine) throws IOException, InterruptedException
+    {
+        final List<Machine> others = site.machines().stream().filter((other) -> !other.equals(machine)).toList();
+        final List<Machine> unreachable = random.nextBoolean() ? others :
+            List.of(oneOf(others.stream().filter(site.nodes()::contains).toList()));
+        announce(machine.name() + " from " + unreachable.stream().map(Machine::name).collect(Collectors.joining(" and ")));
+        for (final Machine other : unreachable)
+        {
+            machine.host().dropPacketsFrom(other.host());
+            other.host().dropPacketsFrom(machine.host());
+        }
+
+        expectOutage("BelayMarketsOnOneDisk", "BelayMarketsDown");
+        if (unreachable.size() > 1)
+        {
+            expectProgressWithout(machine);
+        }
+
+        site.healNetwork();
+    }
+
+    private void setClock(final Machine machine, final int seconds) throws InterruptedException
+    {
+        announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for 15 s");
+        machine.setClockOffset(seconds);
+        TimeUnit.SECONDS.sleep(15);
+        machine.setClockOffset(0);
+    }
+
+    private void rotateSecret() throws IOException, InterruptedException
+    {
+        announce("the nodes' secret, in three steps");
+        final String file = Files.readString(site.office().configFile(SiteSetup.SECRET));
+        final String old = file.substring(0, file.indexOf('\n') + 1);
+        final String fresh = SiteSetup.newSecret(site.office());
+        for (final String lines : List.of(old + fresh, fresh + old, fresh))
+        {
+            final List<String> before = secretsInStatus();
+            site.office().writeConfigFile(SiteSetup.SECRET, file.replace(old, lines));
+            for (final Machine machine : site.machines())
+            {
+                machine.shell().writeConfigFile(SiteSetup.SECRET, file.replace(old, lines));
+            }
+
+            Wait.require(() ->
+            {
+                final List<String> after = secretsInStatus();
+                return 1 == after.size() && !after.equals(before);
+            }, () -> "'cluster status' does not show the same new secrets for all machines");
+        }
+    }
+
+    private List<String> secretsInStatus() throws IOException, InterruptedException
+    {
+        return site.office().tryBelay("cluster", "status").output().lines().filter((line) -> line.startsWith("secrets of "))
+            .toList();
+    }
+
+    private void moveRange() throws IOException, InterruptedException
+    {
+        final Machine machine = oneOf(site.nodes());
+        final String command = isRangeMoved ? "merge" : "split";
+        announce(command + " in the middle of the busiest accounts, from " + machine.name());
+        machine.shell().belay("kv", command, Transfer.accountKey(85));
+        isRangeMoved = !isRangeMoved;
+    }
+
+    private void stopS3() throws IOException, InterruptedException
+    {
+        announce("until the backup is reported as late");
+        site.s3().stop();
+        expectOutage("BelayBackupOld");
+        site.s3().start();
+    }
+
+    private void expectAlert(final String... anyOf) throws IOException, InterruptedException
+    {
+        if (!Wait.atMost(ALERT_TIMEOUT_MS, () -> Stream.of(anyOf).anyMatch(monitor.latest().alerts()::contains)))
+        {
+            timeline.fail(Check.HEALTH, String.join(" or ", anyOf) + " did not fire: " + monitor.latest().healthText());
+        }
+    }
+
+    private void expectOutage(final String... anyOf) throws IOException, InterruptedException
+    {
+        expectAlert(anyOf);
+        if (!Wait.atMost(5_000, () -> monitor.latest().showsProblem()))
+        {
+            timeline.fail(Check.HEALTH, "'cluster status' showed no problem");
+        }
+    }
+
+    /** The loss of one machine may stop only the workloads that run on it, or depend on such a workload. */
+    private void expectProgressWithout(final Machine machine) throws IOException, InterruptedException
+    {
+        final double start = timeline.now();
+        final List<String> excused = new ArrayList<>(List.of("redis-" + machine.name()));
+        excused.addAll(machine.equals(site.pair().get(0)) ? List.of("appends", "reader") : List.of());
+        final Supplier<List<String>> stalled = () ->
+            HealthCheck.stalledWorkloads(timeline.samplesSince(start)).stream().filter((name) -> !excused.contains(name))
+                .toList();
+        Wait.atMost(45_000, () -> stalled.get().isEmpty());
+        stalled.get().forEach(
+            (name) -> timeline.fail(Check.RECOVERY, "the workload " + name + " did not continue without " + machine.name()));
+    }
+}

@@ -1,0 +1,237 @@
+package io.belay.site;
+
+import io.belay.bench.audit.Frame;
+import io.belay.bench.audit.JournalFrames;
+import io.belay.bench.command.SiteCommand;
+import io.belay.bench.demo.EngineRequests;
+import io.belay.bench.demo.Ledger;
+import io.belay.bench.demo.Transfer;
+import io.belay.fanout.ReadPosition;
+import io.belay.wire.MarketId;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The phases of the test. */
+final class SiteRun
+{
+    /** The journals need some minutes to reach their size limit, so only a longer run is judged as a whole. */
+    private static final int WARM_UP_SECONDS = 300;
+    private static final int QUIET_SECONDS_MIN = 30;
+    private static final long READER_TIMEOUT_MS = 30_000;
+
+    private final SiteCommand.Plan plan;
+    private final Site site;
+    private final Timeline timeline;
+    private final Monitor monitor;
+    private final EngineRequests requests;
+    private Workloads load;
+    private int loadCount;
+
+    @FunctionalInterface
+    private interface Phase
+    {
+        void run() throws IOException, InterruptedException;
+    }
+
+    SiteRun(final SiteCommand.Plan plan, final Site site, final Timeline timeline)
+    {
+        this.plan = plan;
+        this.site = site;
+        this.timeline = timeline;
+        monitor = new Monitor(site, timeline);
+        requests = new EngineRequests(null, plan.seed());
+    }
+
+    void run(final List<Event> events) throws IOException, InterruptedException
+    {
+        try (monitor)
+        {
+            if (completes(Check.RECOVERY, this::start))
+            {
+                final boolean hasRecovered = completes(Check.RECOVERY, () -> runEvents(events));
+                if (completes(Check.WRITES, this::checkData) && hasRecovered)
+                {
+                    completes(Check.REBUILD, this::destroyAndRebuild);
+                }
+
+                load.abandon();
+            }
+        }
+    }
+
+    private boolean completes(final Check check, final Phase phase) throws IOException, InterruptedException
+    {
+        try
+        {
+            phase.run();
+            return true;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            timeline.fail(check, IOException.class == ex.getClass() ? ex.getMessage() : ex.toString());
+            Stream.of(ex.getStackTrace()).forEach((frame) -> timeline.log("test", "  at " + frame));
+            site.logStatus();
+            return false;
+        }
+    }
+
+    private void start() throws IOException, InterruptedException
+    {
+        timeline.begin("start", "'belay init', and 'belay up' on " + String.join(", ", Site.MACHINES));
+        SiteSetup.configure(site);
+        site.s3().start();
+        site.startServices();
+        monitor.start();
+        startEngine();
+        Bank.openAccounts(site);
+        startLoad(Map.of());
+    }
+
+    private void startEngine() throws IOException, InterruptedException
+    {
+        for (final Machine machine : site.pair())
+        {
+            machine.startProgram(Site.ENGINE);
+        }
+
+        monitor.awaitRecovery();
+    }
+
+    private void startLoad(final Map<String, ReadPosition> positions) throws IOException, InterruptedException
+    {
+        load = Workloads.start(site, timeline, plan, ++loadCount, requests, positions);
+        monitor.watch(load);
+        monitor.awaitRecovery();
+    }
+
+    private void runEvents(final List<Event> events) throws IOException, InterruptedException
+    {
+        final double start = timeline.now();
+        final long quietSeconds = Math.max(QUIET_SECONDS_MIN, plan.seconds() / 5);
+        final Operator operator = new Operator(site, monitor, timeline, plan.seed());
+        final Iterator<Event> sequence = Event.sequence(events, plan.seed());
+        int count = 0;
+        for (; timeline.now() - start < plan.seconds() - quietSeconds; count++)
+        {
+            final double eventStart = timeline.now();
+            operator.perform(sequence.next());
+            timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(eventStart)));
+        }
+
+        // Restarts hide the leaks of a process, and a period without events hides the leaks that events cause.
+        final boolean isLong = timeline.now() - start >= 3 * WARM_UP_SECONDS;
+        if (isLong)
+        {
+            timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start + WARM_UP_SECONDS)));
+        }
+
+        runWithoutEvents(quietSeconds);
+        timeline.complete(Check.RECOVERY,
+            count + " events, of " + Math.min(count, events.size()) + " of the " + Event.values().length + " kinds");
+        timeline.complete(Check.HEALTH, "during the events, and for " + quietSeconds + " s without any");
+        timeline.complete(Check.RESOURCES, isLong ? "during the events, and afterwards" :
+            "only for " + quietSeconds + " s without events; slow growth needs a run of 20m or more");
+    }
+
+    private void runWithoutEvents(final long seconds) throws IOException, InterruptedException
+    {
+        timeline.begin("no-events", "only the load, for " + seconds + " s");
+        Wait.require(() -> monitor.latest().isFullyHealthy(), () -> monitor.latest().healthText());
+        final double start = timeline.now();
+        TimeUnit.SECONDS.sleep(seconds);
+        timeline.failAll(Check.HEALTH, HealthCheck.falseAlarms(timeline.samplesSince(start)));
+        timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(start)));
+        timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start)));
+        monitor.awaitRecovery();
+    }
+
+    private void checkData() throws IOException, InterruptedException
+    {
+        timeline.begin("check-data", "stop the load, and compare its outcomes with the reader, the journals and the store");
+        monitor.watch(null);
+        load.finishWrites();
+        final RemoteReader reader = load.reader();
+        checkOnceRead(Check.WRITES, () -> DataCheck.appends(load.trader().history().appends(0), reader.frames(SiteSetup.QUOTES)));
+        checkOnceRead(Check.WRITES, () -> DataCheck.feed(load.redis().acknowledged(), reader.feed()));
+        checkOnceRead(Check.TRADES, () -> DataCheck.trades(
+            plan.seed(), load.orders().sentCount(), load.orders().replies(), reader.frames(SiteSetup.ORDERS), reader.trades()));
+        timeline.complete(Check.TRADES, load.orders().sentCount() + " orders, " + reader.trades().size() + " trades");
+        reader.stop();
+        Wait.require(reader::hasStopped, () -> "the reader has not stopped");
+
+        timeline.failAll(Check.ACCOUNTS, DataCheck.transfers(load.bank().committed(), Bank.read(site)));
+        timeline.complete(Check.ACCOUNTS, load.bank().committed().size() + " transfers");
+        for (final Machine machine : site.pair())
+        {
+            checkJournal(Check.WRITES, machine, reader);
+        }
+
+        timeline.complete(Check.WRITES,
+            load.trader().history().durableCount() + " appends, " + load.redis().acknowledged().size() + " XADD commands");
+    }
+
+    /** Gives the reader time to receive the last frames. */
+    private void checkOnceRead(final Check check, final Supplier<List<String>> differences)
+        throws IOException, InterruptedException
+    {
+        if (!Wait.atMost(READER_TIMEOUT_MS, () -> differences.get().isEmpty()))
+        {
+            timeline.failAll(check, differences.get());
+        }
+    }
+
+    private void checkJournal(final Check check, final Machine machine, final RemoteReader reader) throws IOException
+    {
+        final Map<Long, List<Frame>> stored = JournalFrames.read(machine.journal(), 0).markets();
+        for (final String market : SiteSetup.MARKETS)
+        {
+            timeline.failAll(check, DataCheck.journal(
+                market + " on " + machine.name(), reader.frames(market), stored.getOrDefault(MarketId.of(market), List.of())));
+        }
+    }
+
+    /** The site is destroyed under load. Only the writes of that last load may be lost. */
+    private void destroyAndRebuild() throws IOException, InterruptedException
+    {
+        timeline.begin("destroy", "all machines and their disks, under load");
+        final Workloads checked = load;
+        final Machine first = site.machines().get(0);
+        first.stopProgram(Trader.PROGRAM);
+        startLoad(checked.reader().positions());
+        site.office().belay("files", "check", "--deep");
+        monitor.watch(null);
+        load.abandon();
+        for (final Machine machine : site.machines())
+        {
+            machine.cutPower();
+            machine.replaceDisk();
+        }
+
+        timeline.begin("rebuild", "'belay rebuild' on " + first.name() + ", and 'belay up' on all machines");
+        final double start = timeline.now();
+        first.shell().belay(
+            "rebuild", first.dataDirectory().toString(), "--from", S3Server.LOCATION, "--accept-loss", "--node-id", "1");
+        checkJournal(Check.REBUILD, first, checked.reader());
+        site.startServices();
+        startEngine();
+        first.shell().belay("kv", "shards", "--check", "--repair");
+
+        final Ledger ledger = Bank.read(site);
+        timeline.failAll(Check.REBUILD, DataCheck.total(Transfer.TOTAL, ledger));
+        final long lostCount = Ledger.after(checked.bank().committed()).countMissingFrom(ledger);
+        if (lostCount > 0)
+        {
+            timeline.fail(Check.REBUILD, lostCount + " transfers from before the last load are missing");
+        }
+
+        startLoad(checked.reader().positions());
+        timeline.failAll(Check.REBUILD, DataCheck.tradesAfterRebuild(load.reader().trades()));
+        timeline.complete(Check.REBUILD, "all workloads ran again after " + (int)(timeline.now() - start) + " s");
+    }
+}

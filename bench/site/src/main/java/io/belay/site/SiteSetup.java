@@ -1,0 +1,141 @@
+package io.belay.site;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the configuration with {@code belay init}, and gives each machine its files and the printed firewall rules. */
+final class SiteSetup
+{
+    static final String CONFIGURATION = "belay.properties";
+    static final String SECRET = "secret";
+    static final String REDIS_PASSWORD = "password-of-the-site-test";
+
+    static final String QUOTES = "QUOTES";
+    static final String FEED = "FEED";
+    static final String ORDERS = "ORDERS";
+    static final String TRADES = "TRADES";
+    /** The markets of the workloads. The first two machines store them. */
+    static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
+    static final String STORE = "bank";
+
+    static final int STORE_PORT = 20_130;
+    static final int READER_PORT = 20_131;
+    static final int ENGINE_PORT = 20_140;
+    static final int REDIS_PORT = 6379;
+    static final int METRICS_PORT = 9464;
+
+    /** What the operator of a real site would choose too. */
+    private static final String SITE_SETTINGS = """
+        market.FEED.owner=beta
+        market.FEED.standby=alpha
+        market.QUOTES.snapshots=NONE
+        market.FEED.snapshots=NONE
+        market.TRADES.snapshots=NONE
+        driver.profile=frugal
+        metrics.listen=0.0.0.0:9464
+        files.s3.keys.file=${config.dir}/s3-keys
+        redis.listen=0.0.0.0:6379
+        redis.password.file=${config.dir}/redis-users
+        redis.trusted.network=true
+        redis.write.markets=FEED
+        """;
+
+    private static final String SHARDS_ON_TWO_NODES = """
+        market.bank-2.owner=beta
+        market.bank-2.standby=alpha
+        """;
+
+    private static final String SHARDS_ON_THREE_NODES = """
+        market.bank-2.owner=beta
+        market.bank-2.standby=gamma
+        market.bank-3.owner=gamma
+        market.bank-3.standby=alpha
+        """;
+
+    /** Small files and short intervals, with which a minute has the housekeeping of days. */
+    private static final String SHORT_SETTINGS = """
+        journal.cycle.length=4m
+        journal.pool.files=1
+        journal.retention.bytes=24m
+        journal.scrub.interval=45s
+        readers.keep.bytes=64m
+        files.cold.interval=10s
+        files.cold.keep=5m
+        kv.bank.size=64m
+        kv.bank.history=5m
+        kv.bank.snapshot.interval=30s
+        """;
+
+    /** All machines share the CPUs of one, so a process can pause for longer than the timeouts of a real site allow. */
+    private static final String TIMEOUT_SETTINGS = """
+        heartbeat.interval=250ms
+        market.failover.after=3s
+        replica.timeout=3s
+        disk.timeout=10s
+        """;
+
+    private SiteSetup()
+    {
+    }
+
+    static void configure(final Site site) throws IOException, InterruptedException
+    {
+        final Shell office = site.office();
+        final List<Machine> machines = site.machines();
+        office.writeConfigFile("s3-keys", S3Server.KEYS);
+        office.writeConfigFile("redis-users", "default read-write " + REDIS_PASSWORD + "\n");
+        final List<String> init = new ArrayList<>(List.of("init", "--out", office.configFile("").toString(),
+            "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--shards", "3", "--redis",
+            "--readers", "--files", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
+        machines.forEach((machine) -> init.add(
+            (site.nodes().contains(machine) ? "" : "--coordinator=") + machine.name() + "=" + machine.host().address()));
+        (SITE_SETTINGS + (site.nodes().size() > 2 ? SHARDS_ON_THREE_NODES : SHARDS_ON_TWO_NODES) + SHORT_SETTINGS +
+            TIMEOUT_SETTINGS).lines().forEach((setting) -> init.add("-Dbelay." + setting));
+        final String instructions = office.belay(init.toArray(String[]::new));
+
+        for (final String role : List.of("append", "read"))
+        {
+            final String line = newSecret(office, "--role=" + role, "--name=" + role + "er");
+            office.writeConfigFile(role + ".secret", line);
+            office.writeConfigFile(SECRET, Files.readString(office.configFile(SECRET)) + line);
+        }
+
+        for (final Machine machine : machines)
+        {
+            for (final String file : List.of(CONFIGURATION, SECRET, "s3-keys", "redis-users"))
+            {
+                machine.shell().writeConfigFile(file, Files.readString(office.configFile(file)));
+            }
+
+            installFirewall(machine, instructions, office.host().address());
+        }
+    }
+
+    /** Returns a line for the secret file. */
+    static String newSecret(final Shell shell, final String... options) throws IOException, InterruptedException
+    {
+        return shell.belay(Stream.concat(Stream.of("link", "new"), Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Adds the ports that {@code belay init} cannot know: the engine's, and those for the office's status requests. */
+    private static void installFirewall(final Machine machine, final String instructions, final String office)
+    {
+        final String printed = instructions.split("# On " + machine.name() + ":\n", -1)[1].lines()
+            .takeWhile((line) -> line.contains(" accept")).collect(Collectors.joining("\n"));
+        machine.host().run("""
+            nft -f - <<END
+            table inet site { chain in { type filter hook input priority 1; policy drop
+            iif lo accept
+            ct state established accept
+            $1
+            ip saddr $2 udp dport { 20123, 20132-20136, $3 } accept
+            }
+            }
+            END
+            """, printed, office, ENGINE_PORT);
+    }
+}

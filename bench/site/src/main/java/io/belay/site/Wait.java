@@ -1,0 +1,35 @@
+package io.belay.site;
+
+import io.belay.bench.process.Until;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Waits for the site. */
+final class Wait
+{
+    /** The limit for each step. It is far above the usual times, because all machines share the CPUs of one. */
+    static final long TIMEOUT_MS = 150_000;
+
+    private static final long INTERVAL_MS = 200;
+
+    private Wait()
+    {
+    }
+
+    static boolean atMost(final long timeoutMs, final Until.Condition<IOException> condition)
+        throws IOException, InterruptedException
+    {
+        return Until.holds(INTERVAL_MS, TimeUnit.MILLISECONDS.toNanos(timeoutMs), condition);
+    }
+
+    static void require(final Until.Condition<IOException> condition, final Supplier<String> failure)
+        throws IOException, InterruptedException
+    {
+        if (!atMost(TIMEOUT_MS, condition))
+        {
+            throw new IOException("after " + TIMEOUT_MS / 1000 + " s, " + failure.get());
+        }
+    }
+}

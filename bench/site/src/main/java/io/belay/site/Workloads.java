@@ -1,0 +1,73 @@
+package io.belay.site;
+
+import io.belay.bench.audit.History;
+import io.belay.bench.command.SiteCommand;
+import io.belay.bench.demo.EngineGateway;
+import io.belay.bench.demo.EngineRequests;
+import io.belay.fanout.ReadPosition;
+import io.belay.runner.Gateway;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The steady load. Only the trader runs on a machine of the site; the others are clients in the office. */
+record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter redis, RemoteReader reader)
+{
+    private static final int ORDERS_PER_SECOND = 15;
+
+    /**
+     * Starts all workloads.
+     *
+     * @param number    distinguishes these writes from those of earlier workloads.
+     * @param positions the frames after which the reader begins.
+     */
+    static Workloads start(final Site site, final Timeline timeline, final SiteCommand.Plan plan, final int number,
+        final EngineRequests requests, final Map<String, ReadPosition> positions) throws IOException
+    {
+        final Machine machine = site.pair().get(0);
+        final Workloads load = new Workloads(new Trader(machine, number, plan.seconds(), plan.seed()), new EngineGateway(),
+            new Bank(site, timeline, "t" + number, plan.seed()), new RedisWriter(site, timeline, "r" + number),
+            new RemoteReader(site, timeline, positions));
+        machine.startProgram(Trader.PROGRAM);
+        load.orders.start(new Gateway.Context().link(site.link("append"))
+            .replicas(Site.addresses(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new)), requests, ORDERS_PER_SECOND);
+        load.threads().forEach(ClientThread::start);
+
+        return load;
+    }
+
+    private List<ClientThread> threads()
+    {
+        return List.of(bank, redis, reader);
+    }
+
+    Map<String, Long> counts()
+    {
+        final Map<String, Long> counts = new TreeMap<>(redis.counts());
+        counts.putAll(Map.of("appends", trader.history().durableCount(), "orders", orders.replyCount(),
+            "trades", reader.count(SiteSetup.TRADES), "transfers", (long)bank.committed().size(),
+            "reader", reader.count(SiteSetup.QUOTES)));
+
+        return counts;
+    }
+
+    /** Stops writing, and waits for the outcomes. The reader continues. */
+    void finishWrites() throws IOException, InterruptedException
+    {
+        trader.history().instruction(History.Instruction.REST);
+        orders.stop();
+        bank.stop();
+        redis.stop();
+        Wait.require(() -> trader.history().isIdle() && orders.hasStopped() && bank.hasStopped() && redis.hasStopped(),
+            () -> "some writes still have no outcome");
+    }
+
+    /** Stops the clients in the office, without waiting for outcomes. */
+    void abandon()
+    {
+        orders.abandon();
+        threads().forEach(ClientThread::abandon);
+    }
+}

@@ -1,0 +1,67 @@
+package io.belay.site;
+
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class GrowthCheckTest
+{
+    private static List<String> check(final Usage.Resource resource, final boolean isHealthy, final IntToLongFunction amount)
+    {
+        return GrowthCheck.growingResources(IntStream.range(0, 90)
+            .mapToObj((time) -> new Usage(time, isHealthy, Map.of(resource, Map.of("alpha", amount.applyAsLong(time)))))
+            .toList());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldFindALeakBelowALargeBaseAndPeaks(final Usage.Resource resource)
+    {
+        assertEquals(1, check(resource, true, (time) -> 10_000L + time + (0 == time % 10 ? 500 : 0)).size());
+    }
+
+    @Test
+    void shouldNotPassWithoutHealthySamples()
+    {
+        assertEquals(1, check(Usage.Resource.DISK, false, (time) -> 1).size());
+    }
+
+    @Test
+    void shouldAcceptAWarmUpASingleStepAndRetention()
+    {
+        assertEquals(List.of(), check(Usage.Resource.MEMORY, true, (time) -> 10L * Math.min(time, 40)));
+        assertEquals(List.of(), check(Usage.Resource.THREADS, true, (time) -> time < 60 ? 10 : 90));
+        assertEquals(List.of(), check(Usage.Resource.DISK, true, (time) -> time % 10 * 50L));
+    }
+
+    @Test
+    void shouldFindTheDescriptorsThatThisProcessLeaks() throws IOException
+    {
+        final List<Usage> usages = new ArrayList<>();
+        final List<InputStream> leaked = new ArrayList<>();
+        for (int time = 0; time < 150; time++)
+        {
+            leaked.add(Files.newInputStream(Path.of("/dev/null")));
+            usages.add(new Usage(time, true, new EnumMap<>(Usage.Resource.class)));
+            usages.get(time).addProcess("test", ProcessHandle.current().pid());
+        }
+
+        CloseHelper.closeAll(leaked);
+        assertTrue(GrowthCheck.growingResources(usages).toString().contains("test keeps using more descriptors"));
+    }
+}

@@ -1,0 +1,107 @@
+package io.belay.bench.command;
+
+import io.belay.bench.process.JavaCommand;
+import io.belay.bench.result.BenchJson;
+import io.belay.bench.run.Benchmark;
+import io.belay.bench.run.Duration;
+import io.belay.support.child.Jvm;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/** {@code belay bench site}. The test is a separate module and process, because it needs libraries that the product lacks. */
+@Command(
+    name = "site",
+    header = "Runs a whole site through a sequence of ordinary events.",
+    description = {
+        "Sets up three machines in network namespaces with 'belay init' and 'belay up', with all features, an MTU of 1500 and " +
+            "0.1 %% packet loss. Under steady load, it causes one event after another, and repairs as the runbooks say. At the " +
+            "end, it destroys the site and rebuilds it from the backup. It checks the data, the recovery, the reported health " +
+            "and the use of resources, and writes report.html.",
+        "",
+        "Needs a source tree, root, and the packages iproute2, nftables, ethtool, e2fsprogs, gcc, libc6-dev and prometheus."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:no check has failed, apart from the expected failures",
+        "1:a check has failed",
+        "2:invalid command line",
+        "6:this machine cannot run the test"},
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+public final class SiteCommand implements Callable<Integer>
+{
+    /** The checks keep a record of every write in memory. */
+    private static final int HOURS_MAX = 8;
+
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5m", converter = Duration.class,
+        description = "Time under load, from 1m to " + HOURS_MAX + "h. Its last fifth has no events. The start and the rebuild " +
+            "add about three minutes. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Option(names = "--seed", paramLabel = "N", defaultValue = "1",
+        description = "Chooses the order of the events and their machines. Default: ${DEFAULT-VALUE}.")
+    private long seed;
+
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "2",
+        description = "With 2, the third machine runs only a coordinator. With 3, it runs all services and has two shards, " +
+            "which overloads two cores. Default: ${DEFAULT-VALUE}.")
+    private int nodes;
+
+    @Option(names = "--only", paramLabel = "EVENT", split = ",",
+        description = "Draws only these events, separated by commas, such as kill-machine,replace-disk.")
+    private List<String> only = List.of();
+
+    @Option(names = "--dir", paramLabel = "DIR",
+        description = "Empty directory for the disks, the logs and the report. Default: a new directory in ./belay-out.")
+    private Path directory;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** The argument of the test's process. */
+    public record Plan(String sourceTree, String directory, long seconds, long seed, int nodes, List<String> only)
+    {
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException
+    {
+        if (duration.seconds() < 60 || duration.seconds() > TimeUnit.HOURS.toSeconds(HOURS_MAX))
+        {
+            throw new ParameterException(spec.commandLine(), "--duration must be from 1m to " + HOURS_MAX + "h");
+        }
+
+        if (2 != nodes && 3 != nodes)
+        {
+            throw new ParameterException(spec.commandLine(), "--nodes must be 2 or 3");
+        }
+
+        final Path bench = JavaCommand.benchDirectory().toAbsolutePath();
+        final Path jar = bench.resolve("site/target/site/belay-site.jar");
+        if (!Files.isRegularFile(jar))
+        {
+            throw new IOException(jar + " does not exist: run scripts/belay bench site in a source tree, which builds it");
+        }
+
+        final Path out = null == directory ? Benchmark.newDirectory(spec.name()) : directory;
+        final Plan plan = new Plan(
+            bench.getParent().toString(), out.toAbsolutePath().normalize().toString(), (long)duration.seconds(), seed, nodes,
+                only);
+
+        // The process exits when its standard input closes, and so does not outlive this one. In a session of its own, it
+        // can change its share of the CPUs without affecting the terminal.
+        return new ProcessBuilder("setsid", Jvm.JAVA, "-Xmx3g", "-Xmn32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            "-Dchronicle.analytics.disable=true", "-jar", jar.toString(), BenchJson.line(plan))
+            .inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start().waitFor();
+    }
+}
