@@ -182,6 +182,12 @@ final class ArchivedFrames implements FrameSource
     }
 
     @Override
+    public boolean isStale()
+    {
+        return null != node && node.isStale();
+    }
+
+    @Override
     public long lagFrames()
     {
         return null == node ? BelayReader.UNKNOWN_LAG : node.lagFrames();

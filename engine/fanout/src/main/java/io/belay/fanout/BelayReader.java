@@ -446,6 +446,18 @@ public final class BelayReader implements AutoCloseable
     }
 
     /**
+     * Returns whether the local node does not currently receive one of this reader's markets, for example because it has no
+     * replica of it, has lost contact with the owner, or has died. Another node may then have newer frames, even if this reader
+     * {@linkplain #isCaughtUp is caught up}. Polls update the result ten times a second. Allocates nothing.
+     *
+     * @return false for a remote or closed reader, at a drop copy, and at a running node of version 0.3.0 or earlier.
+     */
+    public boolean isLocalNodeStale()
+    {
+        return !guard.isClosing() && source.isStale();
+    }
+
+    /**
      * Returns how many frames the node knows to be committed that this reader has not delivered yet, in all of its markets.
      * Allocates nothing.
      * <p>
@@ -592,7 +604,8 @@ public final class BelayReader implements AutoCloseable
 
         /**
          * Reads over UDP from a machine on which {@code belay serve} runs next to a node. If several servers are listed, the
-         * reader moves to the next one when the current server is unresponsive or has lost its node.
+         * reader moves to the next one when the current server is unresponsive or has lost its node. A market that the
+         * server's node does not receive is read from another server.
          *
          * @param endpoint the servers' addresses as {@code host:port}, separated by commas, such as
          *                 {@code 10.0.0.7:40500,10.0.0.8:40500}. The default, null, reads from a node on this machine.

@@ -43,6 +43,12 @@ public interface FrameSource extends AutoCloseable
         return false;
     }
 
+    /** See {@link BelayReader#isLocalNodeStale}. */
+    default boolean isStale()
+    {
+        return false;
+    }
+
     /** Returns the number of committed frames that have not been delivered, or {@link BelayReader#UNKNOWN_LAG}. */
     default long lagFrames()
     {

@@ -230,6 +230,12 @@ public final class JournaledFrames implements FrameSource
     }
 
     @Override
+    public boolean isStale()
+    {
+        return source.isStale();
+    }
+
+    @Override
     public long lagFrames()
     {
         final long unstored = hasSourceFailed ? BelayReader.UNKNOWN_LAG : source.lagFrames();

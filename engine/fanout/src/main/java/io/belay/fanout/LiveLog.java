@@ -37,6 +37,9 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * is the offset of the first one, or 0 if the node's version has no leases. Readers of those versions locate the ring from the
  * end of the file, and so are not affected.
  * <p>
+ * One byte per market follows the leases, and is 1 while the node receives the market's new frames. The int32 at offset 36 is
+ * the offset of the first byte, or 0 if the writer does not maintain them.
+ * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
  */
@@ -60,6 +63,7 @@ final class LiveLog
     private static final int WAKES_BY_MARKET_OFFSET = 24;
     private static final int LEASES_OFFSET = 28;
     private static final int REPAIRS_OFFSET = 32;
+    private static final int RECEIVING_OFFSET = 36;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
     private static final int HEARTBEAT_OFFSET = 128;
@@ -115,7 +119,7 @@ final class LiveLog
     static int length(final List<String> marketNames)
     {
         return HEADER_LENGTH + marketNames.size() * (rowLength(marketNames) + ReadLease.LENGTH) + RING_BYTES +
-            BroadcastBufferDescriptor.TRAILER_LENGTH;
+            BitUtil.align(marketNames.size(), BitUtil.CACHE_LINE_LENGTH) + BroadcastBufferDescriptor.TRAILER_LENGTH;
     }
 
     /** Writes the immutable header fields. Readers see them only after {@link #publish} has written the version. */
@@ -272,6 +276,26 @@ final class LiveLog
     private boolean isWritable()
     {
         return null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly();
+    }
+
+    void enableStaleness()
+    {
+        buffer.putInt(RECEIVING_OFFSET, row(marketCount()) + marketCount() * ReadLease.LENGTH, LITTLE_ENDIAN);
+    }
+
+    void stale(final int index, final boolean isStale)
+    {
+        if (isStale != isStale(index))
+        {
+            buffer.putByteVolatile(buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN) + index, (byte)(isStale ? 0 : 1));
+        }
+    }
+
+    boolean isStale(final int index)
+    {
+        final int first = buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN);
+
+        return 0 != first && 0 == buffer.getByteVolatile(first + index);
     }
 
     void announceRepairs()

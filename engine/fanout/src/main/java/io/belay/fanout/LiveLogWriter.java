@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 import io.belay.journal.EntryHandler;
 import io.belay.journal.JournalFiles;
@@ -157,6 +158,14 @@ public final class LiveLogWriter implements EntryHandler
         {
             log.appended(firstSequence + count - 1);
         }
+    }
+
+    /** Returns an action that publishes whether the market in a row is stale. Call this for all rows before {@link #open}. */
+    public Runnable stalenessPublisher(final int index, final BooleanSupplier isStale)
+    {
+        log.enableStaleness();
+
+        return () -> log.stale(index, isStale.getAsBoolean());
     }
 
     /** Tells readers to report damage, and to wait for its repair. */

@@ -58,6 +58,7 @@ final class LocalFrames implements FrameSource
     private long commitDueNs;
     private long statusPublishedNs;
     private boolean hasFrames;
+    private boolean isStale;
     private boolean isAheadPublished;
     private long lastHeartbeat;
     private long lastHeartbeatNs;
@@ -186,6 +187,12 @@ final class LocalFrames implements FrameSource
     private void publishStatus(final long nowNs)
     {
         statusPublishedNs = nowNs;
+        isStale = checkedNs != lastHeartbeatNs && lastHeartbeat == live.heartbeatCount(); // The journal's thread has stalled.
+        for (int i = 0; i < live.marketCount() && !isStale; i++)
+        {
+            isStale = live.isStale(i) && frames.follows(live.marketId(live.row(i)));
+        }
+
         frames.publishStatus(row, nowNs, context.shownPositions);
         pauseNs = null == shared &&
             !context.isPolled ? PAUSE_PER_READER_NS * (sleeper.readerCount(route, nearCommitRoute) - 1) : 0;
@@ -300,6 +307,12 @@ final class LocalFrames implements FrameSource
     public boolean isAtHead()
     {
         return null != log && !log.isBehind() && !frames.hasMore() && frames.isConfirmed();
+    }
+
+    @Override
+    public boolean isStale()
+    {
+        return null == log || isStale;
     }
 
     @Override

@@ -237,6 +237,12 @@ final class PositionResetFrames implements FrameSource
     }
 
     @Override
+    public boolean isStale()
+    {
+        return null != source && source.isStale();
+    }
+
+    @Override
     public long lagFrames()
     {
         return null == source ? BelayReader.UNKNOWN_LAG : source.lagFrames();

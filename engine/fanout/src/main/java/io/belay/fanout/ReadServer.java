@@ -181,7 +181,7 @@ public final class ReadServer implements Agent
             session.onReceived(clock.nanoTime());
             if (RemoteFrames.PROBE.equals(alive.nodeName()))
             {
-                session.announce(Features.READ_LAG | (null == snapshots ? 0 : Features.READ_SNAPSHOT));
+                session.announce();
             }
         }
     }
@@ -328,7 +328,7 @@ public final class ReadServer implements Agent
         {
             final BelayReader.Context wanted =
                 (isAll ? context : context.markets(names.toArray(new String[0]))).positions(known);
-            session.follow(() -> sources.apply(wanted));
+            session.follow(() -> sources.apply(wanted), Features.READ_LAG | (null == snapshots ? 0 : Features.READ_SNAPSHOT));
         }
         catch (final IllegalArgumentException ex)
         {

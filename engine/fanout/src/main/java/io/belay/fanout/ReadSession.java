@@ -38,8 +38,9 @@ final class ReadSession extends ServerSession
     private FrameSource frames;
     /** Replaces the frames once the reader has requested a snapshot. */
     private SnapshotUpload upload;
-    /** The features that remain to be announced, or 0. */
-    private long pendingFeatures;
+    private long features;
+    private boolean isAnnouncementDue;
+    private boolean isStale;
     private boolean isLagRequested;
     private long lagRequestTimeNs;
     private long heartbeatNs;
@@ -60,14 +61,15 @@ final class ReadSession extends ServerSession
     }
 
     /** Sets the frame source. The next step opens it, and reports any failure to the reader. */
-    void follow(final Supplier<FrameSource> source)
+    void follow(final Supplier<FrameSource> source, final long serverFeatures)
     {
         sourceOpener = source;
+        features = serverFeatures;
     }
 
-    void announce(final long features)
+    void announce()
     {
-        pendingFeatures = features;
+        isAnnouncementDue = true;
     }
 
     void onLagRequest(final long requestTimeNs)
@@ -155,7 +157,7 @@ final class ReadSession extends ServerSession
     private int sendFrames(final long nowNs)
     {
         frames = null == frames ? sourceOpener.get() : frames;
-        isStarted = isStarted || start();
+        isStarted = isStarted || (sendFeatures() && start());
         if (!isStarted)
         {
             return 0;
@@ -176,16 +178,28 @@ final class ReadSession extends ServerSession
         return count;
     }
 
-    private void sendResponses()
+    /** Announces the features if the reader has asked, or the node's staleness has changed. Returns false if back pressured. */
+    private boolean sendFeatures()
     {
-        if (0 != pendingFeatures)
+        if (isStale != frames.isStale())
         {
-            final ReadFeaturesEncoder features = new ReadFeaturesEncoder().wrapAndApplyHeader(staging, 0, header);
-            features.session(id()).features(pendingFeatures);
-            pendingFeatures = replies().offer(staging, 0, features.limit()) ? 0 : pendingFeatures;
+            isStale = !isStale;
+            isAnnouncementDue = true;
         }
 
-        if (isLagRequested)
+        if (isAnnouncementDue)
+        {
+            final ReadFeaturesEncoder message = new ReadFeaturesEncoder().wrapAndApplyHeader(staging, 0, header);
+            message.session(id()).features(isStale ? features | RemoteFrames.STALE : features);
+            isAnnouncementDue = !replies().offer(staging, 0, message.limit());
+        }
+
+        return !isAnnouncementDue;
+    }
+
+    private void sendResponses()
+    {
+        if (sendFeatures() && isLagRequested)
         {
             lagOut.wrapAndApplyHeader(staging, 0, header)
                 .session(id()).requestTimeNs(lagRequestTimeNs).frames(frameCount).lagFrames(frames.lagFrames());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderDecoder;
@@ -49,10 +50,14 @@ public final class RemoteFrames
     static final long SERVER_TIMEOUT_NS = 1_000_000_000L;
     /** The node name in a reader's heartbeat that asks for the server's features. Servers without features ignore the name. */
     static final String PROBE = "features";
+    /** The bit in ReadFeatures that is set while the server's node does not receive one of the session's markets. */
+    static final long STALE = 1L << 62;
     static final long REQUEST_INTERVAL_NS = 250_000_000L;
     private static final long START_TIMEOUT_NS = 3_000_000_000L;
     /** The interval at which a named reader reports its positions to the servers that it is not using. */
     static final long POSITION_REPORT_INTERVAL_NS = 10_000_000_000L;
+    /** Servers that share a media driver refuse a reader's name until the session that it has left has timed out. */
+    private static final long NAME_WAIT_NS = 10_000_000_000L;
     private static final long NO_SESSION = 0;
     private static final byte[] PROBE_BYTES = PROBE.getBytes(StandardCharsets.UTF_8);
     private static final int LOOK_AHEAD_MESSAGES = 4;
@@ -75,7 +80,10 @@ public final class RemoteFrames
     private final ReadAliveDecoder aliveIn = new ReadAliveDecoder();
     private final ReadLagRequestEncoder lagOut = new ReadLagRequestEncoder();
     private final ReadLagDecoder lagIn = new ReadLagDecoder();
+    private final ReadFeaturesDecoder featuresIn = new ReadFeaturesDecoder();
     private final RemoteLag lag = new RemoteLag();
+    private Supplier<Map<String, ReadPosition>> reportedPositions = this::positions;
+    private int serverIndex;
     private ServerConnection server;
     private FrameHandler handler;
     private ReaderException end;
@@ -85,6 +93,7 @@ public final class RemoteFrames
     /** Whether the last poll has left a frame in the stream. */
     private boolean hasUndelivered;
     private boolean hasFeatures;
+    private boolean isStale;
     private int missingFirstFrameCount;
     private boolean serverReportsLag;
     private int source;
@@ -93,6 +102,7 @@ public final class RemoteFrames
     private long lastReceivedNs;
     private long heartbeatNs;
     private long positionReportNs;
+    private long nameDeadlineNs;
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
@@ -142,6 +152,7 @@ public final class RemoteFrames
         this.clock = clock;
         this.sessionIds = sessionIds;
         positionReportNs = clock.nanoTime();
+        nameDeadlineNs = positionReportNs;
         startSession(positionReportNs);
     }
 
@@ -149,6 +160,7 @@ public final class RemoteFrames
     {
         isStarted = false;
         hasFeatures = false;
+        isStale = false;
         serverReportsLag = false;
         lag.reset();
         nodeName = "";
@@ -157,9 +169,41 @@ public final class RemoteFrames
         retry.reset();
     }
 
+    /** Selects the server of the next session. */
+    RemoteFrames continueAt(final int index)
+    {
+        serverIndex = index;
+        server = servers.get(index);
+
+        return this;
+    }
+
+    /** Starts a new session that includes a market. */
+    void addMarket(final String market, final ReadPosition position)
+    {
+        cursors.put(MarketId.of(market), new MarketCursor(market, position));
+        nameDeadlineNs = clock.nanoTime() + NAME_WAIT_NS;
+        startSession(clock.nanoTime());
+    }
+
+    /** Starts a new session without a market. Returns whether any market remains. */
+    boolean removeMarket(final String market)
+    {
+        cursors.remove(MarketId.of(market));
+        startSession(clock.nanoTime());
+
+        return !cursors.isEmpty();
+    }
+
+    /** Sets the positions that a named reader reports to the other servers. */
+    void reportPositions(final Supplier<Map<String, ReadPosition>> positions)
+    {
+        reportedPositions = positions;
+    }
+
     private void switchServer(final long nowNs)
     {
-        server = servers.get((servers.indexOf(server) + 1) % servers.size());
+        continueAt((serverIndex + 1) % servers.size());
         startSession(nowNs);
     }
 
@@ -178,7 +222,7 @@ public final class RemoteFrames
         hasReceived = false;
         hasUndelivered = false;
         server.replies().poll(onMessage, limit);
-        if (serverReportsLag && !hasUndelivered && (hasReceived || limit <= 0))
+        if (isStarted && serverReportsLag && !hasUndelivered && (hasReceived || limit <= 0))
         {
             server.replies().poll(lookAhead, LOOK_AHEAD_MESSAGES);
         }
@@ -217,7 +261,7 @@ public final class RemoteFrames
         if (isStarted && !context.name.isEmpty() && nowNs - positionReportNs >= POSITION_REPORT_INTERVAL_NS)
         {
             positionReportNs = nowNs;
-            final Map<String, ReadPosition> known = positions();
+            final Map<String, ReadPosition> known = reportedPositions.get();
             servers.stream().filter((other) -> !other.equals(server))
                 .forEach((other) -> sendPositions(other, NO_SESSION, List.copyOf(known.keySet()), known));
         }
@@ -321,10 +365,6 @@ public final class RemoteFrames
             {
                 onLag(lagIn.wrapAndApplyHeader(buffer, offset, headerIn));
             }
-            else if (ReadFeaturesDecoder.TEMPLATE_ID == templateId)
-            {
-                onFeatures(new ReadFeaturesDecoder().wrapAndApplyHeader(buffer, offset, headerIn));
-            }
         }
         else if (ReadStartDecoder.TEMPLATE_ID == templateId)
         {
@@ -334,6 +374,10 @@ public final class RemoteFrames
         if (ReadEndDecoder.TEMPLATE_ID == templateId)
         {
             onEnd(buffer, offset);
+        }
+        else if (ReadFeaturesDecoder.TEMPLATE_ID == templateId)
+        {
+            onFeatures(featuresIn.wrapAndApplyHeader(buffer, offset, headerIn));
         }
 
         return true;
@@ -358,6 +402,7 @@ public final class RemoteFrames
         if (session == features.session())
         {
             hasFeatures = true;
+            isStale = Features.has(features.features(), STALE);
             serverReportsLag = Features.has(features.features(), Features.READ_LAG);
             sendHeartbeatSoon();
         }
@@ -501,10 +546,14 @@ public final class RemoteFrames
         noNodeCount += ReadCode.NO_NODE == code ? 1 : 0;
         // A reader that has never started gives up, but only after it has tried each server.
         final boolean isTransient =
-            ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && (startCount > 0 || noNodeCount < servers.size()));
+            ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && (!cursors.isEmpty() || noNodeCount < servers.size()));
         if (isTransient)
         {
             switchServer(clock.nanoTime());
+        }
+        else if (ReadCode.BAD_REQUEST == code && !isStarted && clock.nanoTime() - nameDeadlineNs < 0)
+        {
+            sessionNs = clock.nanoTime(); // Keep repeating the request at this server.
         }
         else
         {
@@ -531,6 +580,21 @@ public final class RemoteFrames
     long lagFrames()
     {
         return lag.frames(hasUndelivered, clock.nanoTime());
+    }
+
+    boolean isStale()
+    {
+        return isStarted && isStale;
+    }
+
+    int serverIndex()
+    {
+        return serverIndex;
+    }
+
+    long startCount()
+    {
+        return startCount;
     }
 
     boolean isStarted()

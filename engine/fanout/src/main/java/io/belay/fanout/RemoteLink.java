@@ -42,7 +42,7 @@ final class RemoteLink implements FrameSource
     private final Sleeper sleeper;
     private final WakeIdleStrategy idle;
     private final AeronStreams streams;
-    private final RemoteFrames frames;
+    private final RoutedFrames frames;
 
     private RemoteLink(final BelayReader.Context context, final AeronStreams streams, final Sleeper sleeper)
     {
@@ -51,8 +51,9 @@ final class RemoteLink implements FrameSource
         this.sleeper = sleeper;
         idle = LocalFrames.idleStrategy(sleeper);
         final Streams thread = streams.ofCaller(sleeper);
-        frames = new RemoteFrames(
-            context, servers.stream().map((server) -> connectTo(thread, server)).toList(), SystemNanoClock.INSTANCE,
+        frames = new RoutedFrames(
+            context, servers.stream().map((server) -> connectTo(thread, server)).toList(),
+            (index) -> connectTo(thread, servers.get(index)), SystemNanoClock.INSTANCE,
             () -> ThreadLocalRandom.current().nextLong());
     }
 

@@ -2,10 +2,13 @@ package io.belay.fanout;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** A frame source that reads a {@link FakeLog} instead of a local node. */
 final class FakeFrames implements FrameSource
 {
+    BooleanSupplier staleness = () -> false;
+
     private final CommittedFrames frames;
     private final FakeLog ownLog;
 
@@ -50,6 +53,12 @@ final class FakeFrames implements FrameSource
     public boolean isAtHead()
     {
         return ownLog.nextSequence() > ownLog.appendedSequence() && !frames.hasMore() && frames.isConfirmed();
+    }
+
+    @Override
+    public boolean isStale()
+    {
+        return staleness.getAsBoolean();
     }
 
     @Override

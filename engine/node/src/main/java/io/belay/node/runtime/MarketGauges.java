@@ -14,6 +14,7 @@ import io.belay.node.status.SecondTimer;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
+import io.belay.replication.log.OwnerState;
 
 /**
  * Publishes the state of one market in the {@link MarketTable}.
@@ -70,6 +71,7 @@ final class MarketGauges
     private volatile int spareW;
     /** Whether no owner was replicating the market to this node at the journal agent's last refresh. */
     private volatile boolean isNotReplicated;
+    private volatile boolean isFollowing;
 
     MarketGauges(
         final MarketTable table,
@@ -104,6 +106,12 @@ final class MarketGauges
         }
     }
 
+    /** Returns whether the market could commit frames that this node does not receive. Called on the owner agent's thread. */
+    boolean isStale()
+    {
+        return isOwner ? OwnerState.LIVE != owner.state() : !isFollowing;
+    }
+
     /** Publishes the state of a market that another node owns. Called on the journal agent's thread. */
     void refreshReplica(final OwnerLivenessMonitor ownerLiveness)
     {
@@ -115,6 +123,7 @@ final class MarketGauges
         }
 
         final int state = stateOfStandby(ownerLiveness);
+        isFollowing = FOLLOWING == state;
         isNotReplicated = WAITING == state || RELEASED == state || OWNER_SILENT == state;
         final int confirmedBy = isNotReplicated ? spareOfNodeId : MarketDefinition.NOBODY;
         if (lock.tryLock())

@@ -487,10 +487,11 @@ public final class NodeWiring implements AutoCloseable
                 replication.readLeases(market, leaseReads, live.readLease(row), SystemEpochClock.INSTANCE);
             }
 
-            replication.watermarks(market.marketId()).mirror(live.mirror(row++, onNearMark, onOwnerMark, onReplicaMark));
+            replication.watermarks(market.marketId()).mirror(live.mirror(row, onNearMark, onOwnerMark, onReplicaMark));
             marketGauges.put(market.marketId(), gauge);
             events.add(role.configured(), views.owner());
             ownerGauges.add(() -> gauge.refreshOwner(ownerTotals));
+            ownerGauges.add(live.stalenessPublisher(row++, gauge::isStale));
             journalGauges.add(() -> gauge.refreshReplica(ownerLiveness));
         }
 

@@ -1,0 +1,143 @@
+package io.belay.fanout;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
+
+import io.belay.transport.ServerConnection;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Asks every server where its markets end. It starts an anonymous live-only session at each, whose start positions have the
+ * committed txid, and a log position only if the node owns the market. A server keeps one session per reply endpoint, so these
+ * sessions have their own connections. Not thread-safe.
+ */
+final class ServerSurvey implements AutoCloseable
+{
+    private static final int POLL_MESSAGES = 256;
+
+    private final IntFunction<ServerConnection> connector;
+    private final NanoClock clock;
+    private final LongSupplier sessionIds;
+    private final ServerConnection[] connections;
+    private final RemoteFrames[] pending;
+    private final List<Map<String, ReadPosition>> ends = new ArrayList<>();
+    private int pendingCount;
+
+    ServerSurvey(
+        final int serverCount,
+        final IntFunction<ServerConnection> connector,
+        final NanoClock clock,
+        final LongSupplier sessionIds)
+    {
+        this.connector = connector;
+        this.clock = clock;
+        this.sessionIds = sessionIds;
+        connections = new ServerConnection[serverCount];
+        pending = new RemoteFrames[serverCount];
+    }
+
+    void start(final Collection<String> markets)
+    {
+        final BelayReader.Context context = new BelayReader.Context().liveOnly(true).markets(markets.toArray(new String[0]));
+        ends.clear();
+        pendingCount = 0;
+        for (int i = 0; i < connections.length; i++)
+        {
+            ends.add(new HashMap<>());
+            try
+            {
+                connections[i] = null == connections[i] ? connector.apply(i) : connections[i];
+                pending[i] = new RemoteFrames(context, List.of(connections[i]), clock, sessionIds);
+                pendingCount++;
+            }
+            catch (final ReaderException ex)
+            {
+                pending[i] = null; // The server's name does not resolve at present.
+            }
+        }
+    }
+
+    /** Returns whether another server has responded. */
+    boolean poll()
+    {
+        final int before = pendingCount;
+        for (int i = 0; i < pending.length; i++)
+        {
+            if (null != pending[i] && pollServer(i))
+            {
+                ends.get(i).putAll(pending[i].positions());
+                pending[i] = null;
+                pendingCount--;
+            }
+        }
+
+        return pendingCount < before;
+    }
+
+    private boolean pollServer(final int server)
+    {
+        try
+        {
+            pending[server].poll(CommittedFrame::refuse, POLL_MESSAGES);
+
+            return pending[server].isStarted();
+        }
+        catch (final ReaderException ex)
+        {
+            return true; // A server that refuses the session has nothing to offer.
+        }
+    }
+
+    boolean isComplete()
+    {
+        return 0 == pendingCount;
+    }
+
+    /** Returns whether the current server has responded, and also a better one whose node owns the market. */
+    boolean isOwnedElsewhere(final String market, final int current)
+    {
+        final int best = best(market, current);
+
+        return null == pending[current] && best != current && end(best, market).position() > 0;
+    }
+
+    /** Returns the end of a market at a server, or its beginning if the server has not reported one. */
+    ReadPosition end(final int server, final String market)
+    {
+        return ends.get(server).getOrDefault(market, ReadPosition.BEGINNING);
+    }
+
+    /** Returns the server with the most frames of a market. Among equals, prefers the owner's, and then the current one. */
+    int best(final String market, final int current)
+    {
+        int best = current;
+        for (int i = 0; i < ends.size(); i++)
+        {
+            final ReadPosition end = end(i, market);
+            final ReadPosition bestEnd = end(best, market);
+            if (end.txid() > bestEnd.txid() || (end.txid() == bestEnd.txid() && end.position() > bestEnd.position()))
+            {
+                best = i;
+            }
+        }
+
+        return best;
+    }
+
+    /** Closes the connections. The next survey opens new ones. */
+    @Override
+    public void close()
+    {
+        for (int i = 0; i < connections.length; i++)
+        {
+            CloseHelper.quietClose(connections[i]);
+            connections[i] = null;
+        }
+    }
+}
