@@ -1,10 +1,14 @@
 package io.belay.redis;
 
 import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.GAMMA;
 import static io.belay.redis.Gateways.TICKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.belay.fanout.FrameServer;
+import io.belay.fixture.Cluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -15,8 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A gateway without a node on its machine, which reads markets from {@code belay serve}. */
+/** A gateway without a replica on its machine, which reads markets from {@code belay serve}. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class RemoteStreamsTest
@@ -34,8 +39,13 @@ class RemoteStreamsTest
 
     private String serve()
     {
+        return serve(gateways.cluster(), ALPHA);
+    }
+
+    private String serve(final Cluster cluster, final String node)
+    {
         final FrameServer server = gateways.closeLater(
-            FrameServer.launch(gateways.cluster().machine().readerContext().node(ALPHA), "127.0.0.1:0",
+            FrameServer.launch(cluster.machine().readerContext().node(node), "127.0.0.1:0",
                 Throwable::printStackTrace));
         final AtomicBoolean isStopping = new AtomicBoolean();
         final Thread thread = new Thread(() -> server.run(isStopping::get));
@@ -74,6 +84,34 @@ class RemoteStreamsTest
 
         reader.send("XREAD BLOCK 0 STREAMS ticks " + ids.get(FRAME_COUNT - 1));
         assertEquals(client.run("XADD ticks * data last").text(), firstId(reader.read()));
+    }
+
+    @Test
+    void shouldReadMarketsThatAreOnDifferentPairsOfNodes(@TempDir final Path directory)
+    {
+        final Cluster cluster = gateways.closeLater(Gateways.newCluster(directory, "ab", "bc", "ca").withGamma()
+            .with("belay.market.bc.owner", BETA).with("belay.market.bc.standby", GAMMA)
+            .with("belay.market.ca.owner", GAMMA).with("belay.market.ca.standby", ALPHA));
+        final List<String> nodes = List.of(ALPHA, BETA, GAMMA);
+        nodes.forEach(cluster::start);
+        for (int i = 0; i < nodes.size(); i++)
+        {
+            cluster.node(nodes.get(i)).awaitOwner(cluster.markets().get(i), 2);
+        }
+
+        final RespClient client = gateways.connect(gateways.start(GatewayConfigs.ofStreams(cluster, "ab", "bc", "ca")
+            .timeout(Duration.ofSeconds(20))
+            .servers(String.join(",", nodes.stream().map((node) -> serve(cluster, node)).toList()))));
+        client.run("XADD bc * data first");
+
+        // The first read needs the journal, and the later ones the tails.
+        for (final String market : List.of("bc", "ab", "ca", "bc"))
+        {
+            final String id = client.run("XADD " + market + " * data x").text();
+            assertEquals(id, client.run("XRANGE " + market + " " + id + " " + id).item(0).item(0).text());
+        }
+
+        client.expect("XLEN bc", ":3");
     }
 
     private static String firstId(final Reply streams)

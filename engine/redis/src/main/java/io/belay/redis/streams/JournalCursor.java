@@ -29,6 +29,7 @@ final class JournalCursor implements AutoCloseable
 
     long lastUseNs;
 
+    private final ReaderSource source;
     private final BelayReader reader;
     private final ArrayDeque<StreamEntry> ahead = new ArrayDeque<>();
     private final FrameHandler handler = this::onFrame;
@@ -37,6 +38,7 @@ final class JournalCursor implements AutoCloseable
     /** @param txid 1 for the oldest frame that is retained. */
     JournalCursor(final ReaderSource source, final String market, final long txid)
     {
+        this.source = source;
         this.market = market;
         nextTxid = txid;
         final ReadPosition start = 1 == txid ? ReadPosition.BEGINNING : ReadPosition.before(txid);
@@ -58,12 +60,13 @@ final class JournalCursor implements AutoCloseable
             final boolean shouldWait = !mayEnd && reader.isCaughtUp();
             if (0 == reader.await(handler, pollFrames, shouldWait || 0 == polls % POLLS_PER_WAIT ? WAIT_NS : 0))
             {
-                if (mayEnd && reader.isCaughtUp())
+                final boolean isStale = source.shouldReopen(reader);
+                if (mayEnd && !isStale && reader.isCaughtUp())
                 {
                     return null;
                 }
 
-                if (isOverdue.getAsBoolean() || reader.nodeName().isEmpty())
+                if (isStale || isOverdue.getAsBoolean() || reader.nodeName().isEmpty())
                 {
                     throw new UnavailableException("market '" + market + "' was not read in time: check 'belay status'");
                 }

@@ -19,6 +19,9 @@ final class MarketTails implements AutoCloseable
     private static final long BYTES_MAX = 32 << 20;
     private static final int POLL_FRAMES = 1_024;
 
+    /** The local node may be stale for this long, as during a hand-over, before the tails move to the servers. */
+    private static final long STALE_NS_MAX = 500_000_000L;
+
     private final ReaderSource source;
     private final String[] markets;
     private final Consumer<MarketTail> onChange;
@@ -31,6 +34,7 @@ final class MarketTails implements AutoCloseable
     private Map<String, ReadPosition> positions = Map.of();
     private BelayReader reader;
     private long bytes;
+    private long receivingNs = System.nanoTime();
     private int lastCount;
 
     MarketTails(final ReaderSource source, final Set<String> markets, final Consumer<MarketTail> onChange)
@@ -90,12 +94,15 @@ final class MarketTails implements AutoCloseable
             inbox.endWait();
         }
 
-        if (reader.nodeName().isEmpty())
+        final boolean isStale = source.shouldReopen(reader);
+        final long nowNs = System.nanoTime();
+        receivingNs = isStale ? receivingNs : nowNs;
+        if (reader.nodeName().isEmpty() || nowNs - receivingNs > STALE_NS_MAX)
         {
             closeReader();
         }
 
-        return null != reader && reader.isCaughtUp();
+        return null != reader && !isStale && reader.isCaughtUp();
     }
 
     /** The txids that a node reports are only lower bounds, so the frames after them are read rather than skipped. */
