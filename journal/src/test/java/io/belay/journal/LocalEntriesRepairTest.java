@@ -14,6 +14,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.internal.Damage;
 import io.belay.journal.internal.OfflineRepair;
 import io.belay.journal.tools.WalEntries;
+import io.belay.support.log.Loggers;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,7 +137,8 @@ class LocalEntriesRepairTest
         fault.apply(rig.cycle(0).path(), RepairRig.offsetOf(rig.cycle(0), rig.cycle(1).firstSequence() - 3) + 50);
         fault.apply(rig.cycle(1).path(), RepairRig.offsetOf(rig.cycle(1), rig.cycle(1).firstSequence()) + 50);
 
-        assertEquals(new OfflineRepair.Result(2, 0), OfflineRepair.run(rig.config.directory(), List.of(rig::supply), (s) -> {}));
+        assertEquals(new OfflineRepair.Result(2, 0),
+            OfflineRepair.run(rig.config.directory(), List.of(rig::supply), Loggers.to((s) -> {})));
         rig.restart(rig.config);
         rig.assertWhole();
     }

@@ -17,6 +17,7 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.internal.DirectoryEntrySource;
 import io.belay.journal.internal.EntrySource;
 import io.belay.journal.internal.OfflineRepair;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class OfflineRepairTest
     private void assertRepair(final int repaired, final int unrepaired, final EntrySource... sources) throws IOException
     {
         assertEquals(new OfflineRepair.Result(repaired, unrepaired),
-            OfflineRepair.run(rig.config.directory(), List.of(sources), log::add), log::toString);
+            OfflineRepair.run(rig.config.directory(), List.of(sources), Loggers.to(log::add)), log::toString);
     }
 
     private void assertStarts() throws IOException

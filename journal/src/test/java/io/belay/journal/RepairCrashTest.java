@@ -15,6 +15,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.internal.OfflineRepair;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +71,8 @@ class RepairCrashTest
         }
         else
         {
-            assertEquals(new OfflineRepair.Result(1, 0), OfflineRepair.run(image, List.of(rig::supply), (text) -> {}));
+            assertEquals(new OfflineRepair.Result(1, 0),
+                OfflineRepair.run(image, List.of(rig::supply), Loggers.to((text) -> {})));
         }
 
         rig.assertWhole(image);

@@ -12,6 +12,7 @@ import io.aeron.exceptions.AeronException;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
 import io.belay.support.lock.LivenessLocks;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverLivenessLock;
 import io.belay.transport.DriverNodes;
@@ -358,7 +359,7 @@ public final class BelayDriver implements AutoCloseable
 
             final List<Finding> warnings = new ArrayList<>(preflight.findings());
             warnings.addAll(scheduling.warnings(context.threadingMode()));
-            scheduling.compiler().applySetting(System.err::println);
+            scheduling.compiler().applySetting(Loggers.lines(Loggers.of(BelayDriver.class)));
             final BelayDriver driver = new BelayDriver(
                 preflight.adjustedConfig(), List.copyOf(warnings), mediaDriver, wokenThread, lent, link,
                 DriverLivenessLock.acquire(directory.path()), new DirectoryWatch(directory.path()));

@@ -25,12 +25,16 @@ import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import io.belay.support.api.PublicApi;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The secrets that a driver currently uses to encrypt and decrypt datagrams. A background thread reloads the secret file when it
@@ -58,8 +62,8 @@ public final class Link implements AutoCloseable
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Keyring keyring;
     private volatile boolean isFileRefused;
-    private volatile Consumer<String> changes = Link::print;
-    private volatile Consumer<String> refusals = Link::print;
+    private volatile System.Logger changes = Loggers.of(Link.class);
+    private volatile System.Logger refusals = Loggers.of(Link.class);
     private volatile List<String> warnings;
     private Path driverDirectory;
     private AcceptedSecrets published;
@@ -130,20 +134,27 @@ public final class Link implements AutoCloseable
     }
 
     /**
-     * Redirects log messages, which go to standard error by default. Both consumers are called on the polling thread.
+     * Redirects log messages, which go to the {@link System.Logger} of this class by default. Both consumers are called on the
+     * polling thread.
      *
      * @param changeLog  receives a message when the secret file is reloaded or rejected, and when a secret exceeds its role.
      * @param refusalLog receives a message when datagrams are being rejected persistently, and another when that stops.
      */
     public void reportTo(final Consumer<String> changeLog, final Consumer<String> refusalLog)
     {
-        changes = changeLog;
-        refusals = refusalLog;
+        logTo(Loggers.to(changeLog), Loggers.to(refusalLog));
     }
 
-    private static void print(final String text)
+    /**
+     * Like {@link #reportTo}, with a level for each message.
+     *
+     * @param changeLog  the logger for the secret file and the roles.
+     * @param refusalLog the logger for rejected datagrams.
+     */
+    public void logTo(final System.Logger changeLog, final System.Logger refusalLog)
     {
-        System.err.println("belay: " + text);
+        changes = changeLog;
+        refusals = refusalLog;
     }
 
     /** Returns an immutable snapshot of the secrets that are currently in use. */
@@ -197,7 +208,7 @@ public final class Link implements AutoCloseable
         {
             if (reportedSecrets.add(secret))
             {
-                changes.accept("secret " + secret + " was refused on stream " + streamId + ": " +
+                changes.log(WARNING, "secret " + secret + " was refused on stream " + streamId + ": " +
                     ClientStreams.refusalReason(secret.role(), streamId) + ". The roles are in " + file);
             }
         });
@@ -216,13 +227,13 @@ public final class Link implements AutoCloseable
             @Override
             public void onProblem(final String trouble)
             {
-                refusals.accept(trouble);
+                refusals.log(WARNING, trouble);
             }
 
             @Override
             public void onResolved(final String trouble, final String text)
             {
-                refusals.accept(text);
+                refusals.log(INFO, text);
             }
         });
         for (long ms = POLL_INTERVAL_MS; !closed.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS); ms += POLL_INTERVAL_MS)
@@ -276,14 +287,15 @@ public final class Link implements AutoCloseable
         }
 
         isFileRefused = null != refusal;
-        changes.accept(isFileRefused ? refusal + ". Until then the media driver keeps its previous secrets: it " + keyring :
+        changes.log(isFileRefused ? WARNING : INFO,
+                isFileRefused ? refusal + ". Until then the media driver keeps its previous secrets: it " + keyring :
             file + " was reloaded: the media driver " + keyring);
         if (!isFileRefused)
         {
             forbiddenStreams.clear();
             reportedSecrets.clear();
             warnings = file.warnings(content.text);
-            warnings.forEach((warning) -> changes.accept("WARNING " + warning));
+            warnings.forEach((warning) -> changes.log(WARNING, "WARNING " + warning));
         }
     }
 

@@ -28,6 +28,7 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.MemoryJournal;
 import io.belay.replication.MarketDefinition;
+import io.belay.support.log.Loggers;
 import org.agrona.DirectBuffer;
 
 /**
@@ -182,7 +183,7 @@ final class SimBackup
             {
                 frames = null;
                 cold = new ColdMarketWriter(
-                    new ColdTarget(config, new GuardedStore(store, config.mayDelete(), corrupt, (text) -> { }),
+                    new ColdTarget(config, new GuardedStore(store, config.mayDelete(), corrupt, Loggers.to((text) -> { })),
                     MemorySpool::new, new FileSnapshots(node.disk.snapshots()), RateLimiter.NONE), market.name());
                 cold.resume(node.disk.journal().markets().get(market.marketId()), isRetired, world.nowNs());
                 frames = new CommittedFrames(true);

@@ -21,6 +21,7 @@ import io.belay.journal.internal.ScrubListener;
 import io.belay.journal.internal.Scrubber;
 import io.belay.journal.tools.WalEntries;
 import io.belay.journal.tools.verify.JournalCheck;
+import io.belay.support.log.Loggers;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -117,7 +118,8 @@ final class SimFileRepair
     private void scrub(final ChronicleJournal journal, final Path node, final Path directory)
     {
         final FileSnapshotStore snapshots =
-            FileSnapshotStore.open(new SnapshotConfig(node.resolve("snapshots"), 2, 0), (error) -> { });
+            FileSnapshotStore.open(new SnapshotConfig(node.resolve("snapshots"), 2, 0),
+                Loggers.debugHandler(SimFileRepair.class));
         final Scrubber scrubber = new Scrubber(journal, snapshots, node, SCRUB_INTERVAL_MS, () -> nowMs, new ScrubListener()
         {
         });
@@ -168,7 +170,7 @@ final class SimFileRepair
         final String when = "after power cut " + images.indexOf(image) + ", ";
         if (isCopy(file, damaged))
         {
-            OfflineRepair.run(image, List.of(this::supply), (message) -> { });
+            OfflineRepair.run(image, List.of(this::supply), Loggers.to((message) -> { }));
         }
 
         try (ChronicleJournal journal = new CutDisk().open(configOf(image), () -> nowMs))

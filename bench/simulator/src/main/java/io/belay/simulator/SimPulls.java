@@ -24,6 +24,7 @@ import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.Manifest;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
+import io.belay.support.log.Loggers;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
 
@@ -166,10 +167,10 @@ final class SimPulls implements AutoCloseable
             final List<Peer> peers = machines.stream().filter((other) -> other != this).map((other) ->
                 new Peer(other.name(),
                     new ServerConnection(send(other.endpoint(0)), listen(endpoint(other.id)), endpoint(other.id)))).toList();
-            server = new FileServer(listen(endpoint(0)), this::send, shelf::open, RateLimiter.NONE, this::onTrouble);
+            server = new FileServer(listen(endpoint(0)), this::send, shelf::open, RateLimiter.NONE, Loggers.to(this::onTrouble));
             fileDownloader = new FileDownloader(new Manifest(), shelf, name(),
                 new FileDownloader.Sources(DownloadConfig.DEFAULT, () -> peers, null),
-                random::nextLong, this::onTrouble);
+                random::nextLong, Loggers.to(this::onTrouble));
             log.forEach(fileDownloader::onAnnouncement);
             readCount = log.size();
             fileDownloader.startScan();

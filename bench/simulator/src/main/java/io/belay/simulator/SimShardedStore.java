@@ -17,6 +17,7 @@ import io.belay.simulator.SimOperation.Write;
 import io.belay.simulator.SimShardClient.Query;
 import io.belay.simulator.SimStoreProcess.Mishap;
 import io.belay.simulator.SimStoreProcess.Trap;
+import io.belay.support.log.Loggers;
 import org.agrona.collections.MutableBoolean;
 
 import java.time.Duration;
@@ -186,7 +187,8 @@ final class SimShardedStore implements AutoCloseable
                 "lock resolver", node, ShardDuties::needsResolver, (client) -> new LockResolver(client)::doWork));
             final int pacePercent = 0 == world.nodes().indexOf(node) % 2 ? 100 : RangeMover.DEFAULT_PACE_PERCENT;
             services.add(new Service("range mover", node, ShardDuties::needsMover, (client) ->
-                new RangeMover(client, pacePercent, (text) -> world.trace(() -> "the mover at " + node + ": " + text))::doWork));
+                new RangeMover(client, pacePercent,
+                    Loggers.to((text) -> world.trace(() -> "the mover at " + node + ": " + text)))::doWork));
         }
         await("the store is not created", () -> shards.get(0).txid() > 0);
     }

@@ -21,6 +21,7 @@ import io.belay.sbe.kv.KvStatisticsDecoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
+import io.belay.support.log.Loggers;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -359,9 +360,9 @@ final class SimStoreReplica implements ReplicaCycle.Host
     }
 
     @Override
-    public void log(final String text)
+    public System.Logger logger()
     {
-        world.trace(() -> this + " " + text);
+        return Loggers.to((text) -> world.trace(() -> this + " " + text));
     }
 
     @Override

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.redis.command.RedisStatistic;
+import io.belay.support.log.Loggers;
 import io.belay.transport.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -82,7 +83,7 @@ class AccessTest
 
     private RedisConfig config()
     {
-        return gateways.config(PLAIN).log(log::add);
+        return gateways.config(PLAIN).log(Loggers.to(log::add));
     }
 
     private RedisGateway startWithUsers()

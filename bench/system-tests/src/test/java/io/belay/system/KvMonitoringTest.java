@@ -30,6 +30,7 @@ import io.belay.kv.StoreException;
 import io.belay.kv.UnusualClients;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
+import io.belay.support.log.Loggers;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +71,7 @@ class KvMonitoringTest
     private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final Settings none = Settings.of(new Properties());
     /** The stores of an exporter that runs without a configuration. */
-    private final MonitoredStores stores = new MonitoredStores(none, warnings::add);
+    private final MonitoredStores stores = new MonitoredStores(none, Loggers.to(warnings::add));
     private Cluster cluster;
 
     @AfterEach

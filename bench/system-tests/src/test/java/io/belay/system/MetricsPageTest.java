@@ -38,6 +38,7 @@ import io.belay.fixture.Cluster;
 import io.belay.node.RunningNode;
 import io.belay.node.Settings;
 import io.belay.support.lock.LivenessLocks;
+import io.belay.support.log.Loggers;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +65,7 @@ class MetricsPageTest
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     /** The metrics of all scrapes so far, by name. */
     private final Map<String, Family> families = new TreeMap<>();
-    private final MonitoredStores stores = new MonitoredStores(new Settings(), (warning) -> { });
+    private final MonitoredStores stores = new MonitoredStores(new Settings(), Loggers.to((warning) -> { }));
 
     private record Family(String type, String help, Set<String> labels)
     {

@@ -42,6 +42,7 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.RunningNode;
 import io.belay.node.runtime.NodeReport;
 import io.belay.node.runtime.NodeStreams;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Await;
 import io.belay.transport.Channels;
@@ -136,7 +137,7 @@ class RolesTest
         final PeerStreams streams = cluster.closeLater(new PeerStreams(cluster.machine(ALPHA).aeronDirectory(), (error) -> {}));
         final FileServer server =
             streams.listen(files, 1408, (wanted) -> ServedContent.of(wanted.name().getBytes(UTF_8)), RateLimiter.NONE,
-            (trouble) -> {});
+            Loggers.to((trouble) -> {}));
         final AtomicBoolean isOver = new AtomicBoolean();
         final Thread thread = new Thread(() ->
         {

@@ -1,7 +1,6 @@
 package io.belay.cli;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +48,7 @@ import io.belay.cli.journal.TailCommand;
 import io.belay.cli.journal.VerifyCommand;
 import io.belay.cli.journal.output.Progress;
 import io.belay.cli.kv.KvCommand;
+import io.belay.cli.log.ProcessLog;
 import io.belay.cli.machine.DevCommand;
 import io.belay.cli.machine.InitCommand;
 import io.belay.cli.machine.SupervisorWatch;
@@ -334,7 +334,7 @@ public final class Belay implements Callable<Integer>
         final int code = exitStatusOf(ex);
         if (ExitCodes.INTERNAL == code && !(ex instanceof NodeRefusedException))
         {
-            ex.printStackTrace(err);
+            err.println(ProcessLog.stackTrace("", ex));
         }
 
         err.println("belay: " + TerminalText.of(messageOf(ex)));
@@ -447,12 +447,15 @@ public final class Belay implements Callable<Integer>
             Stream.of(args).noneMatch((argument) -> argument.startsWith("--target"));
     }
 
+    private static boolean isService(final String... args)
+    {
+        return args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).matches("(files run|kv serve).*"));
+    }
+
     private static boolean needsTimestamps(final String... args)
     {
-        final boolean isService =
-            args.length > 0 && (SERVICES.contains(args[0]) || String.join(" ", args).matches("(files run|kv serve).*"));
-
-        return isService && null == System.getenv(SYSTEMD_JOURNAL) && !SupervisorWatch.isSupervised() && !Progress.isTerminal();
+        return isService(args) && null == System.getenv(SYSTEMD_JOURNAL) && !SupervisorWatch.isSupervised() &&
+            !Progress.isTerminal();
     }
 
     /**
@@ -466,9 +469,13 @@ public final class Belay implements Callable<Integer>
         StandardOutput.install();
         SupervisorWatch.install();
         DevDefaults.select(args);
-        System.setErr(new PrintStream(
-            needsTimestamps(args) ? new TimestampingOutputStream(System.err, SystemEpochClock.INSTANCE) : System.err,
-            true, StandardCharsets.UTF_8));
+        ProcessLog.install(
+            needsTimestamps(args) ? new TimestampingOutputStream(System.err, SystemEpochClock.INSTANCE) : System.err);
+        if (isService(args) || (args.length > 0 && "up".equals(args[0]) && !List.of(args).contains("--systemd")))
+        {
+            ProcessLog.configureFromEnvironment();
+        }
+
         if (exitsWhenOutputCloses(args))
         {
             OutputPipeMonitor.exitWhenClosed();

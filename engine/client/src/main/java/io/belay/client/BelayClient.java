@@ -15,6 +15,7 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
@@ -752,7 +753,7 @@ public final class BelayClient implements AutoCloseable
         private boolean isTimeoutExplicit;
         long connectTimeoutNs = 5_000_000_000L;
         IdleStrategy idleStrategy;
-        ErrorHandler errorHandler = (error) -> {};
+        ErrorHandler errorHandler = Loggers.debugHandler(BelayClient.class);
         OutcomeHandler outcomeHandler = (outcome) -> {};
         HeldHandler heldHandler;
         LongConsumer park = LockSupport::parkNanos;
@@ -974,7 +975,7 @@ public final class BelayClient implements AutoCloseable
 
         /**
          * Sets the handler for errors that cannot be thrown to a caller: transport errors, and exceptions that the outcome
-         * handler throws during {@link BelayClient#close}. By default such errors are ignored.
+         * handler throws during {@link BelayClient#close}. By default such errors are logged at DEBUG.
          *
          * @param handler the error handler. It may be called on any thread.
          * @return this context.

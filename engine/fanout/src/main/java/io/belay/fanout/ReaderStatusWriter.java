@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.support.lock.LivenessLocks;
+import io.belay.support.log.Loggers;
 import io.belay.transport.SharedFile;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
@@ -108,7 +110,7 @@ final class ReaderStatusWriter implements AutoCloseable
         // A missing file means that the driver's directory is gone.
         if (!name.isEmpty() && !(cause instanceof NoSuchFileException))
         {
-            System.getLogger(ReaderStatusWriter.class.getName()).log(System.Logger.Level.WARNING, "reader '" + name +
+            Loggers.of(ReaderStatusWriter.class).log(WARNING, "reader '" + name +
                 "' cannot publish its position in " + file + ": " + cause + ". It is not monitored, and the node keeps no " +
                 "files for it. Check the free space and the permissions there");
         }

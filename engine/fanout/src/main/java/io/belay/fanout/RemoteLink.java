@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.CachingNameResolver;
@@ -77,7 +78,7 @@ final class RemoteLink implements FrameSource
     static RemoteLink open(final BelayReader.Context context)
     {
         final String directory = DriverNodes.driverDirectory(context.aeronDirectoryName);
-        final AeronStreams streams = connect(directory, "belay-reader", (error) -> { });
+        final AeronStreams streams = connect(directory, "belay-reader", Loggers.debugHandler(RemoteLink.class));
         final Sleeper sleeper = Sleeper.ofAgent(Path.of(directory));
         try
         {
@@ -103,7 +104,7 @@ final class RemoteLink implements FrameSource
     static MarketSnapshot newestSnapshot(final BelayReader.Context context, final String market)
     {
         final String directory = DriverNodes.driverDirectory(context.aeronDirectoryName);
-        final AeronStreams streams = connect(directory, "belay-reader", (error) -> { });
+        final AeronStreams streams = connect(directory, "belay-reader", Loggers.debugHandler(RemoteLink.class));
         final Sleeper sleeper = Sleeper.ofAgent(Path.of(directory));
         try
         {

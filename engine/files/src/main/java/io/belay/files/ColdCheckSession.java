@@ -19,6 +19,9 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Periodically checks each market in the cold tier, and uses {@link ColdRepair} to upload missing or corrupt objects. Runs on its
  * own thread with its own connection, so that uploads of new entries never wait for a check or a repair.
@@ -162,7 +165,8 @@ final class ColdCheckSession implements SupervisedWorker.Session
         final String problem = describe(market.lastCheck.point(), check);
         if (!problem.equals(null == last ? "" : last.logged))
         {
-            context.log().accept(problem.isEmpty() ? "market '" + name + "' can be rebuilt again" :
+            context.log().log(problem.isEmpty() ? INFO : WARNING,
+                problem.isEmpty() ? "market '" + name + "' can be rebuilt again" :
                 "WARNING market '" + name + "' " + problem);
         }
 

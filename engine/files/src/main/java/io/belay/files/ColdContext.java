@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 import io.belay.fanout.BelayReader;
 import io.belay.files.cold.ColdTarget;
@@ -14,6 +13,8 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The dependencies shared by the threads that write to a cold tier.
@@ -26,7 +27,7 @@ import org.agrona.IoUtil;
  * @param log             receives messages for the operator; called from any thread.
  */
 record ColdContext(FilesConfig config, BackedUpNode node, String driverDirectory, RateLimiter rateLimiter, BackupState state,
-    Consumer<String> log)
+    System.Logger log)
 {
     BelayReader.Context reader()
     {
@@ -57,7 +58,8 @@ record ColdContext(FilesConfig config, BackedUpNode node, String driverDirectory
         final boolean isNew = state.corrupt.add(name.toString());
         if (isNew)
         {
-            log.accept("WARNING found a corrupt object, which will be uploaded again if the node still has its data: " + message);
+            log.log(WARNING,
+                "WARNING found a corrupt object, which will be uploaded again if the node still has its data: " + message);
         }
 
         return isNew;

@@ -30,6 +30,9 @@ import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Uploads the objects that a check found missing or corrupt, as far as the node still has their data. Not thread-safe: used only
  * by the check thread.
@@ -91,7 +94,8 @@ final class ColdRepair
         {
             if (failingMarkets.add(market))
             {
-                context.log().accept("market '" + market + "' could not be repaired; retrying: " + SupervisedWorker.describe(ex));
+                context.log().log(WARNING,
+                    "market '" + market + "' could not be repaired; retrying: " + SupervisedWorker.describe(ex));
             }
 
             return false;
@@ -110,7 +114,7 @@ final class ColdRepair
         {
             if (fillGap(worker, market, gap))
             {
-                context.log().accept("market '" + market + "': uploaded positions " + (gap.after().position() + 1) + " to " +
+                context.log().log(INFO, "market '" + market + "': uploaded positions " + (gap.after().position() + 1) + " to " +
                     gap.last() + " again, which " + store + " had lost");
             }
             else if (!worker.isStopping())

@@ -31,6 +31,8 @@ import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
+import static java.lang.System.Logger.Level.ERROR;
+
 /**
  * Reads all markets of the node and uploads them to the cold tier. A market whose upload fails is retried without delaying the
  * others. While the whole object store is failing, nothing is read. In both cases the node retains the entries that have not been
@@ -214,7 +216,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
                 throw ex;
             }
 
-            worker.log("GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
+            worker.logger().log(ERROR,
+                "GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
                 "If they include frames that the other node's process does not upload, a rebuild needs a new snapshot. " +
                 "Increase belay.readers.keep.bytes to retain entries longer");
 

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import io.belay.files.cold.ColdTierStatus;
@@ -14,7 +13,10 @@ import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
+import io.belay.support.log.Loggers;
 import org.agrona.IoUtil;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** Owns the workers that upload a node's markets, check the cold tier, and write the recovery points to the status file. */
 final class ColdWriter implements AutoCloseable
@@ -39,11 +41,11 @@ final class ColdWriter implements AutoCloseable
         final SegmentStore store,
         final RateLimiter rateLimiter,
         final PublishedFilesBackup filesBackup,
-        final Consumer<String> log)
+        final System.Logger log)
     {
         IoUtil.delete(new FilesDirectory(config.directory()).spools().toFile(), true);
         context = new ColdContext(
-            config, node, driverDirectory, rateLimiter, new BackupState(), (text) -> log.accept("cold tier: " + text));
+            config, node, driverDirectory, rateLimiter, new BackupState(), Loggers.prefixed("cold tier: ", log));
         this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
         workers = List.of(
@@ -134,7 +136,7 @@ final class ColdWriter implements AutoCloseable
             .map((market) -> "'" + market.getKey() + "' after txid " + market.getValue().progress.txid()).toList();
         if (!lagging.isEmpty())
         {
-            context.log().accept("WARNING stopped before all entries were known to be uploaded: " +
+            context.log().log(WARNING, "WARNING stopped before all entries were known to be uploaded: " +
                 String.join(", ", lagging.subList(0, Math.min(lagging.size(), NAMED_MARKETS_MAX))) +
                 (lagging.size() > NAMED_MARKETS_MAX ? " and " + (lagging.size() - NAMED_MARKETS_MAX) + " more markets" : "") +
                 ". The next start uploads them if the node still has them");
@@ -146,7 +148,7 @@ final class ColdWriter implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            context.log().accept("cannot write the status file: " + SupervisedWorker.describe(ex));
+            context.log().log(WARNING, "cannot write the status file: " + SupervisedWorker.describe(ex));
         }
 
         checkStore.close();

@@ -21,6 +21,8 @@ import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Reads the files market, drives the {@link FileDownloader} that downloads the published files, and writes its progress to the
  * state file.
@@ -90,7 +92,8 @@ final class DownloadSession implements SupervisedWorker.Session
             {
                 if (ReaderException.Code.ANOTHER_HISTORY == ex.code())
                 {
-                    worker.log("market '" + config.market() + "' has diverged from the history read so far, and will be read " +
+                    worker.logger().log(WARNING,
+                        "market '" + config.market() + "' has diverged from the history read so far, and will be read " +
                         "again from the beginning. Existing files are kept");
                     known.clear();
                 }
@@ -125,13 +128,13 @@ final class DownloadSession implements SupervisedWorker.Session
         final BelayReader.Context context = reader().name(config.name().isEmpty() ? "" : "announced-" + config.name())
             .positions(Map.of(config.market(), isRetired ? ReadPosition.BEGINNING : known.position()));
         try (BelayReader reader = BelayReader.connect(context);
-            PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.log(error.getMessage()));
-            PeerConnections peerConnections = new PeerConnections(config, streams, worker::log);
+            PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.logger().log(WARNING, error.getMessage()));
+            PeerConnections peerConnections = new PeerConnections(config, streams, worker.logger());
             ColdFileSource cold = null == config.downloadFrom() ? null :
                 new ColdFileSource(config.downloadFrom()::open, fileStore);
             FileDownloader newDownloader = new FileDownloader(known.manifest, fileStore, config.name(),
                 new FileDownloader.Sources(config.pull(), peerConnections, cold),
-                new SecureRandom()::nextLong, worker::log))
+                new SecureRandom()::nextLong, worker.logger()))
         {
             downloader = newDownloader;
             if (!restoreFromSnapshot())
@@ -152,7 +155,8 @@ final class DownloadSession implements SupervisedWorker.Session
         }
         catch (final IOException ex)
         {
-            worker.log("cannot register the files directory with the node, so 'belay metrics' will not report downloads: " + ex);
+            worker.logger().log(WARNING,
+                "cannot register the files directory with the node, so 'belay metrics' will not report downloads: " + ex);
         }
     }
 
@@ -260,7 +264,7 @@ final class DownloadSession implements SupervisedWorker.Session
 
         if (known.missingCount() > 0)
         {
-            worker.log(known.missingCount() +
+            worker.logger().log(WARNING, known.missingCount() +
                 " file announcements were deleted by retention before this machine read them, and " +
                 "no reachable peer has them. Their files are not downloaded until a peer has the announcements, or the files " +
                 "are added again");

@@ -16,6 +16,8 @@ import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.PullKind;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Serves published files, the announcement log, and a cold tier that is stored in a directory to peers. */
 final class FileServerSession implements SupervisedWorker.Session
 {
@@ -39,9 +41,10 @@ final class FileServerSession implements SupervisedWorker.Session
     @Override
     public void run(final SupervisedWorker worker)
     {
-        try (PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.log(error.getMessage())))
+        try (PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.logger().log(WARNING, error.getMessage())))
         {
-            final FileServer server = streams.listen(config.address(), config.mtuBytes(), this::open, rateLimiter, worker::log);
+            final FileServer server =
+                streams.listen(config.address(), config.mtuBytes(), this::open, rateLimiter, worker.logger());
             try
             {
                 worker.onHealthy();

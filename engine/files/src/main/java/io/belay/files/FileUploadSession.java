@@ -11,6 +11,8 @@ import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Runs the {@link FileUploader} for published files, with its own connection to the cold tier. */
 final class FileUploadSession implements SupervisedWorker.Session
 {
@@ -41,7 +43,7 @@ final class FileUploadSession implements SupervisedWorker.Session
     {
         try (SegmentStore store = config.coldTier().open())
         {
-            final FileUploader fileUploader = new FileUploader(backup, store, fileStore, uploads, worker::log);
+            final FileUploader fileUploader = new FileUploader(backup, store, fileStore, uploads, worker.logger());
             while (!worker.isStopping())
             {
                 try
@@ -68,7 +70,8 @@ final class FileUploadSession implements SupervisedWorker.Session
             final long pending = backup.status().pendingCount();
             if (worker.isStopping() && pending > 0)
             {
-                worker.log("WARNING stopping while " + pending + " published files are not known to be in " + config.coldTier());
+                worker.logger().log(WARNING,
+                    "WARNING stopping while " + pending + " published files are not known to be in " + config.coldTier());
             }
         }
     }

@@ -3,7 +3,6 @@ package io.belay.files;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
@@ -38,7 +37,7 @@ public final class FilesProcess implements AutoCloseable
      * @throws IOException if another process has locked the files directory, or the cold tier is unusable.
      */
     public FilesProcess(final FilesConfig config, final BackedUpNode node, final String driverDirectory,
-        final Consumer<String> log)
+        final System.Logger log)
         throws IOException
     {
         lock = new FilesDirectory(config.directory()).lock();

@@ -1,7 +1,6 @@
 package io.belay.files;
 
 import java.io.IOException;
-import java.util.function.Consumer;
 
 import io.belay.fanout.ReadPosition;
 import io.belay.files.cold.ColdMarketWriter;
@@ -10,6 +9,9 @@ import io.belay.files.cold.UploadProgress;
 import io.belay.journal.MarketHistory;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The upload of one market, which fails and is retried independently of the others. Not thread-safe: used only by the upload
@@ -20,7 +22,7 @@ final class MarketUpload implements AutoCloseable
     final String name;
     private final ColdTarget target;
     private final BackupState.Market state;
-    private final Consumer<String> log;
+    private final System.Logger log;
     /** The writer, or null until the market's objects have been listed. */
     private ColdMarketWriter writer;
     private boolean isReading;
@@ -30,7 +32,7 @@ final class MarketUpload implements AutoCloseable
     private long retryNs = System.nanoTime();
     private long loggedNs;
 
-    MarketUpload(final String name, final ColdTarget target, final BackupState.Market state, final Consumer<String> log)
+    MarketUpload(final String name, final ColdTarget target, final BackupState.Market state, final System.Logger log)
     {
         this.name = name;
         this.target = target;
@@ -161,7 +163,7 @@ final class MarketUpload implements AutoCloseable
         isRetired &= 0 == writer.storedPosition();
         if (!state.error.isEmpty() && isReading && (writer.storedPosition() > before || 0 == state.progress.pendingSinceMs()))
         {
-            log.accept("uploads of market '" + name + "' have resumed");
+            log.log(INFO, "uploads of market '" + name + "' have resumed");
             state.error = "";
             pauseNs = SupervisedWorker.PAUSE_NS_MIN;
         }
@@ -192,7 +194,7 @@ final class MarketUpload implements AutoCloseable
         final String text = SupervisedWorker.describe(failure);
         if (state.error.isEmpty() || nowNs - loggedNs >= SupervisedWorker.LOG_REPEAT_NS)
         {
-            log.accept("market '" + name + "' cannot be uploaded; retrying: " + text);
+            log.log(WARNING, "market '" + name + "' cannot be uploaded; retrying: " + text);
             loggedNs = nowNs;
         }
 

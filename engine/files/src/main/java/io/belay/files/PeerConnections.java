@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerStreams;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The connections to the files processes on other machines. A peer that cannot be connected, for example because its host name
@@ -25,13 +26,13 @@ final class PeerConnections implements Supplier<List<Peer>>, AutoCloseable
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
     private final PeerStreams streams;
-    private final Consumer<String> errorLog;
+    private final System.Logger errorLog;
     private final Map<String, String> unconnected;
     private final Set<String> loggedPeers = new HashSet<>();
     private final List<Peer> peers = new ArrayList<>();
     private long retryNs = System.nanoTime();
 
-    PeerConnections(final FilesConfig config, final PeerStreams streams, final Consumer<String> errorLog)
+    PeerConnections(final FilesConfig config, final PeerStreams streams, final System.Logger errorLog)
     {
         this.streams = streams;
         this.errorLog = errorLog;
@@ -58,7 +59,7 @@ final class PeerConnections implements Supplier<List<Peer>>, AutoCloseable
         {
             if (loggedPeers.add(name))
             {
-                errorLog.accept("cannot connect to peer " + name + " at " + address + ": " + ex.getMessage());
+                errorLog.log(WARNING, "cannot connect to peer " + name + " at " + address + ": " + ex.getMessage());
             }
 
             return false;

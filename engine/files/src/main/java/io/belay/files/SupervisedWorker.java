@@ -5,13 +5,16 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * A thread that runs one task and restarts it after a failure, with exponential back-off. An error is logged when it first
@@ -27,8 +30,7 @@ final class SupervisedWorker
     private static final long LOCAL_PAUSE_NS_MAX = TimeUnit.SECONDS.toNanos(1);
     static final long LOG_REPEAT_NS = TimeUnit.MINUTES.toNanos(5);
 
-    private final String name;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private final Thread thread;
     private volatile boolean isStopping;
     private volatile IOException fatal;
@@ -44,10 +46,9 @@ final class SupervisedWorker
         void run(SupervisedWorker worker) throws IOException;
     }
 
-    SupervisedWorker(final String name, final Session session, final Consumer<String> logger)
+    SupervisedWorker(final String name, final Session session, final System.Logger logger)
     {
-        this.name = name;
-        this.logger = logger;
+        this.logger = Loggers.prefixed(name + ": ", logger);
         thread = Daemons.create("belay-files " + name, () -> run(session));
     }
 
@@ -82,7 +83,7 @@ final class SupervisedWorker
         final String text = describe(failure);
         if (!isStopping && (!text.equals(lastError) || System.nanoTime() - loggedNs >= LOG_REPEAT_NS))
         {
-            log("retrying after error: " + text);
+            logger.log(WARNING, "retrying after error: " + text);
             loggedNs = System.nanoTime();
         }
 
@@ -113,16 +114,16 @@ final class SupervisedWorker
     {
         if (null != lastError)
         {
-            log("recovered");
+            logger.log(INFO, "recovered");
         }
 
         lastError = null;
         pauseNs = PAUSE_NS_MIN;
     }
 
-    void log(final String text)
+    System.Logger logger()
     {
-        logger.accept(name + ": " + text);
+        return logger;
     }
 
     boolean isStopping()

@@ -41,12 +41,16 @@ import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * A Belay node that runs in this process. A node accepts appends for the markets that it owns, and replicates the markets for
@@ -65,7 +69,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * NodeConfig config = NodeConfig.from(Settings.of(properties));
  *
  * CompletableFuture<NodeFailure> failure = new CompletableFuture<>();
- * try (Node node = Node.launch(config, System.err, failure::complete))
+ * try (Node node = Node.launch(config, failure::complete))
  * {
  *     System.out.println("clients connect through " + node.aeronDirectory());
  *     System.err.println(failure.join().message());
@@ -87,7 +91,7 @@ public final class Node implements AutoCloseable
     private static final long GRACEFUL_SHUTDOWN_TIMEOUT_NS = 1_000_000_000;
 
     private final NodeConfig config;
-    private final PrintStream err;
+    private final System.Logger log;
     private final Consumer<NodeFailure> onFailure;
     private final NodeEventLog eventLog;
     private final NodeCoordinator coordinator;
@@ -105,15 +109,15 @@ public final class Node implements AutoCloseable
 
     private Node(
         final NodeConfig config,
-        final PrintStream err,
+        final System.Logger log,
         final Consumer<NodeFailure> onFailure,
         final NodeCoordinator coordinator,
         final boolean ownsCoordinator)
     {
         JdkAccess.buffers().resolved("com.google.gson.Gson").resolved("jdk.net.UnixDomainPrincipal").require();
         this.config = config;
-        this.err = err;
-        eventLog = new NodeEventLog(config, err);
+        this.log = log;
+        eventLog = new NodeEventLog(config, log);
         this.onFailure = (failure) ->
         {
             eventLog.onFailure(failure.withoutRestart());
@@ -121,6 +125,39 @@ public final class Node implements AutoCloseable
         };
         this.coordinator = coordinator;
         this.ownsCoordinator = ownsCoordinator;
+    }
+
+    /**
+     * Starts a node as {@link #launch(NodeConfig, PrintStream, Consumer)} does, but logs to the {@link System.Logger} that is
+     * named after this class. The node's threads never wait for that logger, whereas they do wait for a stream.
+     *
+     * @param config    the configuration of the node.
+     * @param onFailure called at most once, on a dedicated thread, if the node fails and must be closed.
+     * @return the running node, which the caller must close.
+     */
+    public static Node launch(final NodeConfig config, final Consumer<NodeFailure> onFailure)
+    {
+        return launch(new Node(config, Loggers.of(Node.class), onFailure, new NodeCoordinator(config), true),
+            (waitedNs) -> waitedNs <= config.driverTimeoutNs());
+    }
+
+    /**
+     * Starts a node as {@link #launch(NodeConfig, PrintStream, Consumer, LongPredicate, NodeCoordinator)} does, but logs as
+     * {@link #launch(NodeConfig, Consumer)} does.
+     *
+     * @param config            the configuration of the node.
+     * @param onFailure         called at most once, on a dedicated thread, if the node fails and must be closed.
+     * @param shouldKeepWaiting returns whether to keep waiting for the media driver, given the nanoseconds waited so far.
+     * @param coordinator       the embedded coordinator, which the caller must close.
+     * @return the running node, which the caller must close.
+     */
+    public static Node launch(
+        final NodeConfig config,
+        final Consumer<NodeFailure> onFailure,
+        final LongPredicate shouldKeepWaiting,
+        final NodeCoordinator coordinator)
+    {
+        return launch(new Node(config, Loggers.of(Node.class), onFailure, coordinator, false), shouldKeepWaiting);
     }
 
     /**
@@ -165,7 +202,8 @@ public final class Node implements AutoCloseable
         final Consumer<NodeFailure> onFailure,
         final LongPredicate shouldKeepWaiting)
     {
-        return launch(new Node(config, err, onFailure, new NodeCoordinator(config, err), true), shouldKeepWaiting);
+        return launch(new Node(config, Loggers.printingTo(err), onFailure, new NodeCoordinator(config, err), true),
+            shouldKeepWaiting);
     }
 
     /**
@@ -190,7 +228,7 @@ public final class Node implements AutoCloseable
         final LongPredicate shouldKeepWaiting,
         final NodeCoordinator coordinator)
     {
-        return launch(new Node(config, err, onFailure, coordinator, false), shouldKeepWaiting);
+        return launch(new Node(config, Loggers.printingTo(err), onFailure, coordinator, false), shouldKeepWaiting);
     }
 
     private static Node launch(final Node node, final LongPredicate shouldKeepWaiting)
@@ -273,7 +311,7 @@ public final class Node implements AutoCloseable
 
         config.scheduling().requireUsable();
         createDirectory();
-        CopyOnWrite.warning(config.directory()).ifPresent((warning) -> err.println("belay: " + warning));
+        CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log.log(WARNING, warning));
         final FsyncTimes fsyncTimes = new FsyncTimes();
         final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, fsyncTimes);
         closeables.push(() -> close(journal));
@@ -282,7 +320,7 @@ public final class Node implements AutoCloseable
         storeMarketNames();
         roles = MarketRoles.of(config.markets(), journal.markets());
 
-        final NodeDriver driver = closeLater(NodeDriver.of(config, err));
+        final NodeDriver driver = closeLater(NodeDriver.of(config, log));
         aeronDirectory = driver.directory();
         // This process holds the journal lock, so the previous node in this directory is dead.
         final long predecessor = NodeMarkFile.instanceIn(config.directory());
@@ -291,26 +329,26 @@ public final class Node implements AutoCloseable
         final NodeMarkFile mark = closeLater(NodeMarkFile.create(
             config.directory(), config.self().id(), config.self().name(), instance, aeronDirectory, epochClock.time()));
         closeables.push(mark::markClosed);
-        final NodeErrors errors = new NodeErrors(mark.errors(), epochClock, err);
+        final NodeErrors errors = new NodeErrors(mark.errors(), epochClock, log);
         warn(journal);
         closeables.push(() -> coordinator.reportTo(null));
         coordinator.start(errors);
 
         failures = new NodeFailureHandler(config, aeronDirectory, errors, onFailure);
         final boolean isWaitLoggedElsewhere = config.driverEmbedded() || shouldKeepWaiting.test(Long.MAX_VALUE);
-        final DriverWaitLogger wait = isWaitLoggedElsewhere ? null : closeLater(DriverWaitLogger.begin(aeronDirectory, err));
+        final DriverWaitLogger wait = isWaitLoggedElsewhere ? null : closeLater(DriverWaitLogger.begin(aeronDirectory, log));
         final AeronStreams streams = closeLater(driver.connect(failures::onAeronError, failures, shouldKeepWaiting));
         failures.watch(streams);
         final NodeCounters counters =
             new NodeCounters(streams.aeron(), config.self().id(), config.self().name(), instance);
         final NodeGauges gauges = closeLater(new NodeGauges(counters)); // The first request that the driver must respond to.
         CloseHelper.close(wait);
-        new DuplicateNodeCheck(streams.aeron(), config.self(), instance, err, () -> mark.touch(epochClock.time()))
+        new DuplicateNodeCheck(streams.aeron(), config.self(), instance, log, () -> mark.touch(epochClock.time()))
             .awaitNoDuplicate(predecessor, gauges.registrationId());
-        final LinkDriver links = closeLater(LinkDriver.open(config, driver, streams, failures, err));
+        final LinkDriver links = closeLater(LinkDriver.open(config, driver, streams, failures, log));
         hasPrivateDriver = links.isPrivate();
         final LinkMonitor link = new LinkMonitor(config, aeronDirectory, links.counters(streams), errors);
-        link.warn(err);
+        link.warn(log);
 
         final AgentHeartbeats heartbeats = new AgentHeartbeats(SystemNanoClock.INSTANCE, epochClock, mark);
         failures.watch(heartbeats);
@@ -320,7 +358,7 @@ public final class Node implements AutoCloseable
         isStartLogged = true;
         agents.run(gauges, heartbeats, link, mark, eventLog);
         wiring = agents;
-        config.scheduling().compiler().applySetting(err::println);
+        config.scheduling().compiler().applySetting(Loggers.lines(log));
     }
 
     private void logStop()
@@ -360,7 +398,7 @@ public final class Node implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            err.println("belay: " + ex.getMessage());
+            log.log(ERROR, ex.getMessage());
         }
 
         FAILED_JOURNALS.add(canonicalDirectory());
@@ -403,7 +441,7 @@ public final class Node implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            err.println("belay: WARNING the names of new markets cannot be stored in " + config.directory() +
+            log.log(WARNING, "WARNING the names of new markets cannot be stored in " + config.directory() +
                 ", so 'belay dump' will show market ids instead: " + ex.getMessage());
         }
     }
@@ -413,7 +451,7 @@ public final class Node implements AutoCloseable
     {
         if (WriteMode.DIRECT == config.writeMode() && 0 == journal.directBytes())
         {
-            err.println("belay: WARNING the file system of " + config.directory() + " does not support direct I/O with blocks " +
+            log.log(WARNING, "WARNING the file system of " + config.directory() + " does not support direct I/O with blocks " +
                 "of 64 KiB or less: the journal uses the page cache instead, which is equally durable but has a higher tail " +
                 "latency");
         }
@@ -422,12 +460,12 @@ public final class Node implements AutoCloseable
         {
             if (1 == role.effective().w())
             {
-                err.println("belay: WARNING " + ConfiguredNode.singleReplicaWarning(role.effective()));
+                log.log(WARNING, "WARNING " + ConfiguredNode.singleReplicaWarning(role.effective()));
             }
 
             if (role.differs())
             {
-                err.println("belay: WARNING market " + role.effective().name() + ": the configuration specifies " +
+                log.log(WARNING, "WARNING market " + role.effective().name() + ": the configuration specifies " +
                     describePlacement(role.configured()) + "; the journal records " + describePlacement(role.effective()) +
                     ", and the journal takes precedence");
             }
@@ -479,6 +517,7 @@ public final class Node implements AutoCloseable
     {
         leave();
         closeAbruptly();
+        Loggers.flush();
     }
 
     /** Releases all resources without notifying the other nodes, to which this looks like a killed process. */
@@ -497,7 +536,7 @@ public final class Node implements AutoCloseable
             }
             catch (final InternalError ex) // The journal and the driver must be released even if a mapping has failed.
             {
-                err.println("belay: a memory-mapped file of the node cannot be written; check whether " + config.directory() +
+                log.log(ERROR, "a memory-mapped file of the node cannot be written; check whether " + config.directory() +
                     " or /dev/shm is full or has failed");
             }
         }

@@ -20,6 +20,7 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
+import io.belay.node.config.LogSettings;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.internal.MachineService;
 import io.belay.node.operators.OperatorGroup;
@@ -401,6 +402,7 @@ public record NodeConfig(
         ServiceKeys.check(settings, nodes.keySet());
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.
+        LogSettings.from(settings);
         settings.refuseUnknown();
 
         return config;

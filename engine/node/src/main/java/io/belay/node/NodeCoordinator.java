@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
@@ -17,10 +16,14 @@ import io.belay.driver.LinkConfig;
 import io.belay.node.status.NodeErrors;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import org.agrona.CloseHelper;
 import org.agrona.checksum.Checksum;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
 
 /**
  * The coordinator embedded in a node process. It has its own threads and its own media driver, and restarts automatically if it
@@ -38,7 +41,7 @@ public final class NodeCoordinator implements AutoCloseable
 
     private final CoordinatorConfig config;
     private final LinkConfig linkConfig;
-    private final PrintStream err;
+    private final System.Logger log;
     private Link link;
     private NodeErrors errors;
     private Thread thread;
@@ -54,9 +57,24 @@ public final class NodeCoordinator implements AutoCloseable
      */
     public NodeCoordinator(final NodeConfig config, final PrintStream err)
     {
+        this(config, Loggers.printingTo(err));
+    }
+
+    /**
+     * Creates a coordinator that logs to the {@link System.Logger} that is named after this class, without starting it.
+     *
+     * @param config the configuration of the node. If it names no embedded coordinator, this object does nothing.
+     */
+    public NodeCoordinator(final NodeConfig config)
+    {
+        this(config, Loggers.of(NodeCoordinator.class));
+    }
+
+    private NodeCoordinator(final NodeConfig config, final System.Logger log)
+    {
         this.config = config.coordinator();
         linkConfig = config.link();
-        this.err = err;
+        this.log = log;
     }
 
     /**
@@ -106,12 +124,12 @@ public final class NodeCoordinator implements AutoCloseable
         link = null == link ? Link.open(linkConfig) : link;
         if (null != link)
         {
-            final Consumer<String> notes = (text) -> err.println("belay: coordinator " + config.name() + ": " + text);
-            link.reportTo(notes, notes);
+            final System.Logger notes = Loggers.prefixed("coordinator " + config.name() + ": ", log);
+            link.logTo(notes, notes);
         }
     }
 
-    /** Sends subsequent errors to a node's error log, or only to the error stream if the argument is null. */
+    /** Sends subsequent errors to a node's error log, or only to the logger if the argument is null. */
     synchronized void reportTo(final NodeErrors nodeErrors)
     {
         errors = nodeErrors;
@@ -238,7 +256,7 @@ public final class NodeCoordinator implements AutoCloseable
     {
         if (null == errors)
         {
-            err.println("belay: " + error.getMessage());
+            log.log(ERROR, error.getMessage());
         }
         else
         {
@@ -251,7 +269,7 @@ public final class NodeCoordinator implements AutoCloseable
         final String text = "coordinator " + config.name() + " is running again";
         if (null == errors)
         {
-            err.println("belay: " + text);
+            log.log(INFO, text);
         }
         else
         {

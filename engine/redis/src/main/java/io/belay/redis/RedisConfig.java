@@ -3,12 +3,12 @@ package io.belay.redis;
 import io.belay.client.BelayClient;
 import io.belay.fanout.BelayReader;
 import io.belay.kv.BelayStore;
+import io.belay.support.log.Loggers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The settings of a {@link RedisGateway}, which must not change once it has started. Each setter returns this object. */
@@ -43,7 +43,7 @@ public final class RedisConfig
     Duration timeout = Duration.ofSeconds(TIMEOUT_SECONDS);
     Duration stallTimeout = Duration.ofSeconds(60);
     String version = "unknown";
-    Consumer<String> log = (line) -> { };
+    System.Logger log = Loggers.of(RedisGateway.class);
 
     /** Sets the address to listen on; port 0 selects a free port. The default is port 6379 of the loopback address. */
     public RedisConfig address(final InetSocketAddress value)
@@ -170,8 +170,8 @@ public final class RedisConfig
         return this;
     }
 
-    /** Sets the receiver of log lines, which any thread may call. */
-    public RedisConfig log(final Consumer<String> value)
+    /** Sets the logger, which any thread may call. */
+    public RedisConfig log(final System.Logger value)
     {
         log = value;
         return this;

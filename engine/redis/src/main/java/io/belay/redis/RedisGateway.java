@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.agrona.CloseHelper;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Serves a store and markets to Redis clients. Thread-safe. */
 public final class RedisGateway implements AutoCloseable
 {
@@ -123,7 +125,7 @@ public final class RedisGateway implements AutoCloseable
         final int possible = (int)Math.max(1, Math.min(config.connectionsMax, filesMax - RESERVED_FILES));
         if (possible < config.connectionsMax)
         {
-            config.log.accept("WARNING the process may open " + filesMax + " files, so it accepts only " + possible +
+            config.log.log(WARNING, "WARNING the process may open " + filesMax + " files, so it accepts only " + possible +
                 " connections: raise the limit with 'ulimit -n' or LimitNOFILE");
         }
 
@@ -135,7 +137,7 @@ public final class RedisGateway implements AutoCloseable
         final List<WatchedFiles<?>> files = Stream.of(settings.users(), settings.tls()).filter(Objects::nonNull).toList();
         while (!files.isEmpty() && runtime.isRunning())
         {
-            files.forEach((each) -> each.reload(runtime::log));
+            files.forEach((each) -> each.reload(runtime.logger()));
             LockSupport.parkNanos(RELOAD_NS);
         }
     }

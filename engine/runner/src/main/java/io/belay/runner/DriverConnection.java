@@ -1,6 +1,7 @@
 package io.belay.runner;
 
 import io.belay.client.BelayClient;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
@@ -36,7 +37,7 @@ final class DriverConnection implements AutoCloseable
     /** @throws TransportException if no media driver runs within the timeout. */
     DriverConnection(final String driverDirectory, final long timeoutNs)
     {
-        aeron = AeronStreams.connect(driverDirectory, "belay-runner", timeoutNs, (error) -> { });
+        aeron = AeronStreams.connect(driverDirectory, "belay-runner", timeoutNs, Loggers.debugHandler(DriverConnection.class));
     }
 
     /** Returns the id of the stream on which the replicas of a market receive hellos. */

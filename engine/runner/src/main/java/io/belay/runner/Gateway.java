@@ -7,6 +7,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -157,7 +158,7 @@ public final class Gateway implements AutoCloseable
                 config.replicas.isEmpty() ? null : BelayDriver.launchWhereNoneRuns(config.aeronDirectoryName, config.link);
             final String directory = null != embeddedDriver ? embeddedDriver.aeronDirectoryName() : DriverNodes.driverDirectory(
                 config.replicas.isEmpty() ? DevLookup.orDevDriver(config.aeronDirectoryName) : config.aeronDirectoryName);
-            aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, (error) -> { });
+            aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, Loggers.debugHandler(Gateway.class));
             sleeper = Sleeper.ofCaller(Path.of(directory));
             idler.use(sleeper);
             streams.add(openStreams("", sleeper));

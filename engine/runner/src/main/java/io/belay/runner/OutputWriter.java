@@ -9,7 +9,8 @@ import io.belay.client.log.MarketConnection;
 import io.belay.wire.MarketId;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Appends the state machine's outputs to the output market, exactly once and in order. Every primary uses the same client id, and
@@ -30,7 +31,7 @@ final class OutputWriter implements AutoCloseable
     private final RecordQueue outputs;
     private final MarketConnection connection;
     private final String marketName;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private final OutcomeHandler onOutcome = this::onOutcome;
     /** The last output that an earlier primary can have published. */
     private final long lastInherited;
@@ -54,7 +55,7 @@ final class OutputWriter implements AutoCloseable
         final RecordQueue outputs,
         final MarketConnection connection,
         final String marketName,
-        final Consumer<String> logger,
+        final System.Logger logger,
         final long nowNs)
     {
         this.outputs = outputs;
@@ -164,7 +165,7 @@ final class OutputWriter implements AutoCloseable
 
         if (!hasConnected && firstUnused <= stored)
         {
-            logger.accept("has found that market '" + marketName + "' lacks outputs " + firstUnused + " to " + stored +
+            logger.log(WARNING, "has found that market '" + marketName + "' lacks outputs " + firstUnused + " to " + stored +
                 ", which were stored earlier: their loss was accepted, or the output market is new. It continues after them");
         }
 
@@ -221,7 +222,7 @@ final class OutputWriter implements AutoCloseable
 
         if (isOtherContent)
         {
-            logger.accept("has found that an earlier primary stored other bytes as output " + sequence + " in market '" +
+            logger.log(WARNING, "has found that an earlier primary stored other bytes as output " + sequence + " in market '" +
                 marketName + "'. The state machine is not deterministic");
         }
 

@@ -24,9 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** The slow work of a replica, which needs the market's owner: storing snapshots, and taking the market over. */
 final class OwnerTasks implements AutoCloseable
@@ -129,13 +130,13 @@ final class OwnerTasks implements AutoCloseable
     }
 
     /** Has the market handed over to the replica's node. Does nothing unless an append shows that both nodes are healthy. */
-    CompletableFuture<Void> takeOver(final boolean isRemote, final Consumer<String> logger)
+    CompletableFuture<Void> takeOver(final boolean isRemote, final System.Logger logger)
     {
         return CompletableFuture.runAsync(() ->
         {
             if (isOwnerHealthy(isRemote))
             {
-                logger.accept("sees no primary, and moves the market to node '" + node + "'");
+                logger.log(WARNING, "sees no primary, and moves the market to node '" + node + "'");
                 promote();
             }
         }, executor);

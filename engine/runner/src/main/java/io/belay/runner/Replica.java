@@ -6,6 +6,7 @@ import io.belay.client.Market;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -530,6 +531,7 @@ public final class Replica implements AutoCloseable
                     "an error occurred while the replica of market '" + config.market + "' was stopping", ex);
             }
 
+            Loggers.flush();
             futures.end(reason);
             failTasks();
             ended.complete(reason);

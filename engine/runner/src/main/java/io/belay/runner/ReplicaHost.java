@@ -1,5 +1,7 @@
 package io.belay.runner;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.client.BelayClient;
@@ -12,6 +14,7 @@ import io.belay.fanout.MarketSnapshot;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.NodeCounter;
@@ -37,7 +40,7 @@ import java.util.stream.Collectors;
 /** Runs a {@link RunnerCycle} on Aeron and the system clocks, and reconnects after the loss of the media driver. */
 final class ReplicaHost implements RunnerCycle.Host
 {
-    private static final System.Logger LOGGER = System.getLogger(Replica.class.getName());
+    private static final System.Logger LOGGER = Loggers.of(Replica.class);
     private static final long STATUS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RECONNECT_NS = TimeUnit.MILLISECONDS.toNanos(200);
     /** How often a read-only replica, which has no connection to the driver, checks that its status file still exists. */
@@ -292,7 +295,7 @@ final class ReplicaHost implements RunnerCycle.Host
         statusFile.write(cycle, problem, nowNs, System.currentTimeMillis());
         if (!problem.equals(loggedProblem))
         {
-            LOGGER.log(problem.isEmpty() ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+            LOGGER.log(problem.isEmpty() ? INFO : WARNING,
                 subject() + (problem.isEmpty() ? "no longer has a problem" : problem));
         }
 
@@ -342,7 +345,8 @@ final class ReplicaHost implements RunnerCycle.Host
     @Override
     public OutboundStream openReplies(final String endpoint, final int streamId)
     {
-        return driver.openReplies(endpoint, streamId, (error) -> log("cannot respond to a gateway: " + error.getMessage()));
+        return driver.openReplies(endpoint, streamId,
+            (error) -> logger().log(WARNING, "cannot respond to a gateway: " + error.getMessage()));
     }
 
     @Override
@@ -392,7 +396,7 @@ final class ReplicaHost implements RunnerCycle.Host
     @Override
     public CompletableFuture<Void> takeOver()
     {
-        return tasks.takeOver(isRemote(), this::log);
+        return tasks.takeOver(isRemote(), logger());
     }
 
     /** Looks the addresses up again, because the node may have restarted with another configuration. */
@@ -435,9 +439,9 @@ final class ReplicaHost implements RunnerCycle.Host
     }
 
     @Override
-    public void log(final String text)
+    public System.Logger logger()
     {
-        LOGGER.log(System.Logger.Level.WARNING, subject() + text);
+        return Loggers.prefixed(subject(), LOGGER);
     }
 
     private String subject()

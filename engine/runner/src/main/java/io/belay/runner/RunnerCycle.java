@@ -103,8 +103,8 @@ final class RunnerCycle implements FrameApplier.Listener
 
         long nanoTime();
 
-        /** Reports an event. The text follows the replica's name, so it begins with a verb. */
-        void log(String text);
+        /** Returns the logger. Each text follows the replica's name, so it begins with a verb. */
+        System.Logger logger();
     }
 
     /**
@@ -311,7 +311,8 @@ final class RunnerCycle implements FrameApplier.Listener
     private OutputWriter newOutputWriter()
     {
         return null == config.outputMarket ? null : new OutputWriter(state.outputs,
-            host.connectOutputs(OutputWriter.clientId(config.market, state.outputsId)), config.outputMarket, host::log, nowNs);
+            host.connectOutputs(OutputWriter.clientId(config.market, state.outputsId)), config.outputMarket, host.logger(),
+                nowNs);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.RunnerReplicaDecoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerSnapshotEncoder;
+import io.belay.support.log.Loggers;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;
@@ -224,9 +225,9 @@ public final class SimulatedReplica
         }
 
         @Override
-        public void log(final String text)
+        public System.Logger logger()
         {
-            environment.log(text);
+            return Loggers.to(environment::log);
         }
 
         @Override

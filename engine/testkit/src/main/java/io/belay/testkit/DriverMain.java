@@ -3,6 +3,7 @@ package io.belay.testkit;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Interrupts;
 
@@ -28,6 +29,7 @@ final class DriverMain
     /** The arguments are the name of the profile, and the configuration file of a node. */
     public static void main(final String[] args)
     {
+        Loggers.redirect((event) -> System.err.println("belay: " + event.text()));
         final List<ProcessHandle> nodes = new CopyOnWriteArrayList<>();
         final BelayDriver driver = BelayDriver.launch(DriverConfig.of(DriverProfile.of(args[0])).withFile(args[1]));
         new ShutdownHook("belay-testkit-cleanup", () -> cleanUp(nodes, driver)).register();

@@ -4,6 +4,7 @@ import io.belay.node.Node;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
 import io.belay.node.Settings;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 
 import java.io.IOException;
@@ -24,6 +25,7 @@ final class NodeMain
     /** The argument is the configuration file. Environment variables do not override it. */
     public static void main(final String[] args) throws IOException
     {
+        Loggers.redirect((event) -> System.err.println("belay: " + event.text()));
         Daemons.create("belay-testkit-parent-watch", NodeMain::exitWithParent).start();
         final Properties properties = new Properties();
         try (Reader reader = Files.newBufferedReader(Path.of(args[0])))

@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import io.belay.support.thread.Interrupts;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** Runs fallocate(1), once per cycle file. Java 17 has no such call, and a native binding needs an executable directory. */
 final class Fallocate
@@ -21,12 +22,12 @@ final class Fallocate
 
     private final List<String> program;
     private final long timeoutMs;
-    private final Consumer<String> warnings;
+    private final System.Logger warnings;
     private String lastFailure;
     private int skipCount;
 
     /** @param warnings receives each failure, unless the previous call failed in the same way. */
-    Fallocate(final List<String> program, final long timeoutMs, final Consumer<String> warnings)
+    Fallocate(final List<String> program, final long timeoutMs, final System.Logger warnings)
     {
         this.program = program;
         this.timeoutMs = timeoutMs;
@@ -46,7 +47,8 @@ final class Fallocate
         final String failure = run(file, length);
         if (null != failure && !failure.equals(lastFailure))
         {
-            warnings.accept("fallocate cannot allocate " + file + " (" + failure + "), so the journal fills the file with " +
+            warnings.log(WARNING,
+                "fallocate cannot allocate " + file + " (" + failure + "), so the journal fills the file with " +
                 "zeros and writes every byte twice; check the disk with 'belay doctor'");
         }
 

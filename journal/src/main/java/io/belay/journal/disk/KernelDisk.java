@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.support.file.DurableFiles;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The production implementation of {@link Disk}, which calls the operating system.
@@ -21,7 +24,7 @@ public final class KernelDisk implements Disk
     private static final long ALLOCATE_TIMEOUT_MS = 5_000;
 
     private final Fallocate fallocate =
-        new Fallocate(List.of("fallocate"), ALLOCATE_TIMEOUT_MS, (warning) -> System.err.println("belay: WARNING " + warning));
+        new Fallocate(List.of("fallocate"), ALLOCATE_TIMEOUT_MS, Loggers.prefixed("WARNING ", Loggers.of(Fallocate.class)));
     private WriteLease lease;
     private boolean isLeaseUnsupported;
 
@@ -106,7 +109,8 @@ public final class KernelDisk implements Disk
             catch (final IOException | LinkageError ex)
             {
                 isLeaseUnsupported = true;
-                System.err.println("belay: WARNING retired journal files are deleted instead of reused, which lowers the " +
+                Loggers.of(KernelDisk.class).log(WARNING,
+                    "WARNING retired journal files are deleted instead of reused, which lowers the " +
                     "peak throughput: " + ex);
             }
         }

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import java.util.function.Consumer;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
@@ -20,6 +19,10 @@ import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.disk.KernelDisk;
 
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Repairs the journal of a stopped node, by the same rules as the {@link Scrubber}. It also repairs files without a summary, as
  * far as the entries around the damage identify what is lost. It never shortens a journal by an entry that recovery would keep.
@@ -29,7 +32,7 @@ public final class OfflineRepair
     private final JournalStorage storage;
     private final JournalPaths paths;
     private final List<EntrySource> sources;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final List<Cycle> cycles;
     private int repairedCount;
     private int unrepairedCount;
@@ -39,7 +42,7 @@ public final class OfflineRepair
     {
     }
 
-    private OfflineRepair(final JournalStorage storage, final List<EntrySource> sources, final Consumer<String> log)
+    private OfflineRepair(final JournalStorage storage, final List<EntrySource> sources, final System.Logger log)
         throws IOException
     {
         this.storage = storage;
@@ -56,7 +59,7 @@ public final class OfflineRepair
      * @param log receives a message for each damaged file and each failure of a source.
      * @throws io.belay.journal.JournalInUseException if the node is running.
      */
-    public static Result run(final Path directory, final List<EntrySource> sources, final Consumer<String> log) throws IOException
+    public static Result run(final Path directory, final List<EntrySource> sources, final System.Logger log) throws IOException
     {
         final JournalLock lock = JournalLock.acquire(directory);
         try (lock)
@@ -233,7 +236,7 @@ public final class OfflineRepair
                 }
                 catch (final IOException | RuntimeException ex)
                 {
-                    log.accept("cannot get entries from " + source + ": " + ex.getMessage());
+                    log.log(WARNING, "cannot get entries from " + source + ": " + ex.getMessage());
                 }
 
                 repair.onSourceEnded();
@@ -243,7 +246,7 @@ public final class OfflineRepair
         if (repair.isRefused() || repair.missingCount() > 0)
         {
             unrepairedCount++;
-            log.accept("not repaired: " + repair.damage().message());
+            log.log(ERROR, "not repaired: " + repair.damage().message());
         }
         else
         {
@@ -265,7 +268,8 @@ public final class OfflineRepair
                 if (replayed.isDeduplicationIncomplete())
                 {
                     unrepairedCount++;
-                    log.accept("not repaired: " + problem + ", and retention has deleted entries that it was computed from. " +
+                    log.log(ERROR,
+                        "not repaired: " + problem + ", and retention has deleted entries that it was computed from. " +
                         "The node can still start, but rejects clients that it does not know as forgotten");
                 }
                 else
@@ -280,6 +284,6 @@ public final class OfflineRepair
     private void onRepaired(final String problem)
     {
         repairedCount++;
-        log.accept("found and repaired: " + problem);
+        log.log(INFO, "found and repaired: " + problem);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ class FallocateTest
     void shouldNotWaitForEveryFileAfterATimeout()
     {
         final List<String> program = new ArrayList<>(List.of("sh", "-c", "exec sleep 600", "fallocate"));
-        final Fallocate fallocate = new Fallocate(program, 1, warnings::add);
+        final Fallocate fallocate = new Fallocate(program, 1, Loggers.to(warnings::add));
         for (int i = 0; i <= Fallocate.SKIPPED_AFTER_TIMEOUT; i++)
         {
             assertFalse(fallocate.allocate(directory.resolve("file"), 4096));
@@ -43,7 +44,8 @@ class FallocateTest
         "./missing-program, '', 60000, missing-program"})
     void shouldReportARepeatedFailureOnce(final String program, final String script, final long timeoutMs, final String reason)
     {
-        final Fallocate fallocate = new Fallocate(List.of(program, "-c", script, "fallocate"), timeoutMs, warnings::add);
+        final Fallocate fallocate =
+            new Fallocate(List.of(program, "-c", script, "fallocate"), timeoutMs, Loggers.to(warnings::add));
 
         assertFalse(fallocate.allocate(directory.resolve("file"), 4096));
         assertFalse(fallocate.allocate(directory.resolve("file"), 4096));

@@ -16,6 +16,7 @@ import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.ClientConductorIdleStrategy;
@@ -136,7 +137,7 @@ public final class AeronStreams implements Streams, AutoCloseable
         JdkAccess.requireAeron();
         try
         {
-            return connect(daemonContext(directory, clientName), errorHandler, (cause) -> {},
+            return connect(daemonContext(directory, clientName), errorHandler, Loggers.debugHandler(AeronStreams.class)::onError,
                 (waitedNs) -> waitedNs < timeoutNs && !Interrupts.isPending());
         }
         catch (final AeronException ex)
@@ -190,8 +191,8 @@ public final class AeronStreams implements Streams, AutoCloseable
      */
     public static AeronStreams around(final Aeron aeron, final DriverListener listener)
     {
-        return new AeronStreams(aeron, false, new DriverLossDetector((ex) -> {}, listener), new ClientConductorIdleStrategy(0),
-            new AtomicReference<>());
+        return new AeronStreams(aeron, false, new DriverLossDetector(Loggers.debugHandler(AeronStreams.class), listener),
+            new ClientConductorIdleStrategy(0), new AtomicReference<>());
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.NodeNotFoundException.Reason;
 import io.belay.wake.Sleeper;
@@ -281,7 +282,8 @@ public final class DriverNodes implements Nodes
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
 
-            return new DriverNodes(AeronStreams.connect(context, time, search.errorHandler(), (cause) -> {}), true, waitedNs);
+            return new DriverNodes(AeronStreams.connect(context, time, search.errorHandler(),
+                Loggers.debugHandler(DriverNodes.class)::onError), true, waitedNs);
         }
         catch (final AeronException ex)
         {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
+import io.belay.support.log.Loggers;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import static java.lang.System.Logger.Level.DEBUG;
 
 /**
  * The sessions of one server. A client includes an endpoint in its request, and the server opens a stream to it for the replies.
@@ -24,10 +27,10 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
     private final List<S> sessions = new ArrayList<>();
     private final Long2ObjectHashMap<S> byId = new Long2ObjectHashMap<>();
 
-    /** Creates a table that rejects unusable endpoints without reporting them. */
+    /** Creates a table that logs unusable endpoints at DEBUG. */
     public SessionTable(final int sessionsMax, final long timeoutNs)
     {
-        this(sessionsMax, timeoutNs, (reason, cause) -> { });
+        this(sessionsMax, timeoutNs, (reason, cause) -> Loggers.of(SessionTable.class).log(DEBUG, "a client " + reason, cause));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.belay.cli.common;
 
+import io.belay.cli.log.ProcessLog;
 import io.belay.driver.BelayDriver;
 import io.belay.support.process.ExitCode;
 import io.belay.support.thread.Daemons;
@@ -28,8 +29,7 @@ public final class FatalErrors
                 exit(thread, error);
             }
 
-            System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-            error.printStackTrace(System.err);
+            System.err.println(ProcessLog.stackTrace("Exception in thread \"" + thread.getName() + "\" ", error));
         });
     }
 
@@ -42,7 +42,7 @@ public final class FatalErrors
                 Thread.sleep(EXIT_TIMEOUT_MS);
                 Runtime.getRuntime().halt(ExitCode.INTERNAL);
             }).start();
-            error.printStackTrace(System.err);
+            System.err.println(ProcessLog.stackTrace("", error));
             System.err.println("belay: fatal error in thread '" + thread.getName() + "': " + error +
                 (error instanceof InternalError ? "; check whether the disk or /dev/shm is full or has failed" : "") +
                 ". The process exits, and must be restarted");

@@ -35,6 +35,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
+import io.belay.support.log.Loggers;
 import io.belay.support.text.Paragraph;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;
@@ -132,7 +133,8 @@ public final class DoctorCommand implements Callable<Integer>
         {
             try (BelayDriver driver = BelayDriver.launch(DriverConfig.embedded().withLink(link));
                 AeronStreams streams =
-                    AeronStreams.connect(driver.aeronDirectoryName(), "belay-doctor", Connector.TIMEOUT_NS, (error) -> { }))
+                    AeronStreams.connect(driver.aeronDirectoryName(), "belay-doctor", Connector.TIMEOUT_NS,
+                        Loggers.debugHandler(DoctorCommand.class)))
             {
                 final Map<PathTarget, PathProbe> probes = new HashMap<>();
                 targets.forEach((target) -> probes.put(target, new PathProbe(

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import io.belay.cli.common.FilesSettings;
 import io.belay.client.BelayClient;
@@ -26,6 +25,8 @@ import io.belay.node.NodeStatus;
 import io.belay.support.thread.Daemons;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Stores this machine's log of announcements as the snapshot of the files market, while the local node owns that market.
@@ -51,7 +52,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
     private final FilesSettings settings;
     private final FilesConfig config;
     private final BackedUpNode node;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final Thread thread = Daemons.create("belay-files snapshots", this::run);
     private volatile boolean isClosed;
     private long renewalNs = System.nanoTime();
@@ -63,7 +64,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
      * @param config   the configuration of the files process.
      * @param log      receives an error message, unless it repeats the previous one.
      */
-    public AnnouncementSnapshots(final FilesSettings settings, final FilesConfig config, final Consumer<String> log)
+    public AnnouncementSnapshots(final FilesSettings settings, final FilesConfig config, final System.Logger log)
     {
         this.settings = settings;
         this.config = config;
@@ -109,7 +110,7 @@ public final class AnnouncementSnapshots implements AutoCloseable
                 if (!isClosed && !Objects.equals(lastError, ex.getMessage()))
                 {
                     lastError = ex.getMessage();
-                    log.accept("no snapshot of market '" + config.market() + "' was stored, retrying: " + lastError);
+                    log.log(WARNING, "no snapshot of market '" + config.market() + "' was stored, retrying: " + lastError);
                 }
             }
         }

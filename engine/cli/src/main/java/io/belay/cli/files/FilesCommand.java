@@ -18,6 +18,7 @@ import io.belay.cli.common.FilesSettings;
 import io.belay.cli.common.ServiceLock;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.driver.BelayDriver;
 import io.belay.files.BackedUpNode;
 import io.belay.files.FilesConfig;
@@ -25,7 +26,9 @@ import io.belay.files.FilesDirectory;
 import io.belay.files.FilesProcess;
 import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.Connector;
@@ -37,6 +40,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * {@code belay files}: the process that runs alongside a node to write the cold tier and distribute files, and the commands that
@@ -77,7 +82,7 @@ public final class FilesCommand implements Callable<Integer>
         private final BelayDriver driver;
         private final FilesProcess process;
 
-        RunningProcess(final FilesSettings settings, final FilesConfig config, final PrintWriter err) throws IOException
+        RunningProcess(final FilesSettings settings, final FilesConfig config, final System.Logger log) throws IOException
         {
             final BackedUpNode node = settings.localNode();
             final String driverDirectory = settings.driverDirectory();
@@ -85,7 +90,7 @@ public final class FilesCommand implements Callable<Integer>
             try
             {
                 process = new FilesProcess(config, node, null == driver ? DriverNodes.driverDirectory(driverDirectory) :
-                    driver.aeronDirectoryName(), (message) -> FilesAction.warn(err, message));
+                    driver.aeronDirectoryName(), log);
             }
             catch (final IOException | RuntimeException ex)
             {
@@ -125,23 +130,25 @@ public final class FilesCommand implements Callable<Integer>
         @Override
         public Integer call() throws IOException
         {
-            final FilesSettings settings = new FilesSettings(options.settings());
+            final Settings all = options.settings();
+            ProcessLog.configure(all);
+            final System.Logger log = ProcessLog.of(spec);
+            final FilesSettings settings = new FilesSettings(all);
             final FilesConfig config = settings.config();
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
             try (GracefulStop gracefulStop = new GracefulStop();
-                RunningProcess runningProcess = new RunningProcess(settings, config, err);
+                RunningProcess runningProcess = new RunningProcess(settings, config, log);
                 ServiceLock lock = new ServiceLock(err);
-                AnnouncementSnapshots snapshots =
-                    new AnnouncementSnapshots(settings, config, (text) -> FilesAction.warn(err, text)))
+                AnnouncementSnapshots snapshots = new AnnouncementSnapshots(settings, config, log))
             {
                 snapshots.start();
                 settings.lockFile().ifPresent(lock::keep);
-                Optional.ofNullable(settings.plaintextWarning()).ifPresent((text) -> FilesAction.warn(err, "WARNING " + text));
-                out.println("READY files dir=" + config.directory() + (config.market().isEmpty() ? "" : " market=" +
+                Optional.ofNullable(settings.plaintextWarning()).ifPresent((text) -> log.log(WARNING, "WARNING " + text));
+                ProcessLog.printReady(out,
+                    "READY files dir=" + config.directory() + (config.market().isEmpty() ? "" : " market=" +
                     config.market()) + (null == config.address() ? "" : " endpoint=" + config.address()) +
                     (null == config.coldTier() ? "" : " cold=" + config.coldTier()));
-                out.flush();
                 ServiceManager.notifyReady(System.getenv(), err);
                 while (!gracefulStop.isRequested())
                 {
@@ -265,7 +272,8 @@ public final class FilesCommand implements Callable<Integer>
         {
             try
             {
-                return folder.isLocked() ? null : new RunningProcess(settings, withColdTier(), spec.commandLine().getErr());
+                return folder.isLocked() ? null :
+                    new RunningProcess(settings, withColdTier(), Loggers.to((text) -> warn(spec.commandLine().getErr(), text)));
             }
             catch (final IOException ex)
             {

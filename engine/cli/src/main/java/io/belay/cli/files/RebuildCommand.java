@@ -40,6 +40,7 @@ import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
+import io.belay.support.log.Loggers;
 import io.belay.transport.DriverNodes;
 import io.belay.wire.Epoch;
 import org.agrona.concurrent.SystemNanoClock;
@@ -183,7 +184,7 @@ public final class RebuildCommand implements Callable<Integer>
 
         try (SegmentStore store = new RetryingStore(files.coldTier(from).open(),
             null == retryTimeout ? FIRST_RETRY_NS_DEFAULT : retryNs, retryNs, SystemNanoClock.INSTANCE, LockSupport::parkNanos,
-            report::warn))
+            Loggers.to(report::warn)))
         {
             return rebuild(store);
         }
@@ -390,7 +391,8 @@ public final class RebuildCommand implements Callable<Integer>
         final Map<String, Rebuild.Rebuilt> rebuilt;
         try
         {
-            rebuilt = new Rebuild(plan, target, takeover, report::warn, (count) -> progress.update(Math.min(count, total), count))
+            rebuilt = new Rebuild(plan, target, takeover, Loggers.to(report::warn),
+                (count) -> progress.update(Math.min(count, total), count))
                 .run();
         }
         finally

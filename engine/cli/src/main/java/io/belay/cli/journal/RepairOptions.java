@@ -28,6 +28,7 @@ import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.internal.repair.PeerEntrySource;
+import io.belay.support.log.Loggers;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -73,7 +74,7 @@ final class RepairOptions
             final AtomicBoolean lacksEntries = new AtomicBoolean();
             final List<EntrySource> tried = new ArrayList<>(sources);
             tried.add((repair) -> lacksEntries.set(true)); // A source is asked only for what the earlier ones did not supply.
-            final OfflineRepair.Result result = OfflineRepair.run(journal, tried, log);
+            final OfflineRepair.Result result = OfflineRepair.run(journal, tried, Loggers.to(log));
             if (lacksEntries.get())
             {
                 log.accept(sources.isEmpty() ?

@@ -8,15 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.cli.common.ConfigOptions;
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.kv.serve.ProcessConfig;
 import io.belay.kv.serve.StoreProcess;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.internal.CopyOnWrite;
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,6 +25,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** The {@code belay kv} command: the store server and the client subcommands. */
 @Command(
@@ -89,20 +92,21 @@ public final class KvCommand implements Callable<Integer>
         public Integer call() throws IOException
         {
             final Settings all = options.settings();
+            ProcessLog.configure(all);
+            final System.Logger log = ProcessLog.of(spec);
             final ProcessConfig config = new KvSettings(all).process();
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
-            try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process =
-                new StoreProcess(config, (message) -> FilesAction.warn(err, message)))
+            try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process = new StoreProcess(config, log))
             {
-                CopyOnWrite.warning(config.directory()).ifPresent((warning) -> FilesAction.warn(err, warning));
+                CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log.log(WARNING, warning));
                 System.gc(); // Collect the start-up garbage now, so that later collections are short.
                 final NodeConfig node = NodeConfig.from(all);
-                node.scheduling().compiler().applySetting(err::println);
-                node.scheduling().standaloneCompiler(node.driverProfile(), node.idle()).applyDefault(err::println);
-                out.println("READY kv stores=" + String.join(",", process.runningStores()) + " dir=" + config.directory() +
+                node.scheduling().compiler().applySetting(Loggers.lines(log));
+                node.scheduling().standaloneCompiler(node.driverProfile(), node.idle()).applyDefault(Loggers.lines(log));
+                ProcessLog.printReady(out,
+                    "READY kv stores=" + String.join(",", process.runningStores()) + " dir=" + config.directory() +
                     (config.address().isEmpty() ? "" : " endpoint=" + config.address()));
-                out.flush();
                 ServiceManager.notifyReady(System.getenv(), err);
                 while (!gracefulStop.isRequested())
                 {

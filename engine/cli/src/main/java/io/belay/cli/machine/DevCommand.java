@@ -3,6 +3,7 @@ package io.belay.cli.machine;
 import io.belay.cli.common.DevDefaults;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.node.ConfigException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.UdpPorts;
@@ -31,8 +32,8 @@ import java.util.concurrent.Callable;
             "survive a restart.",
         "",
         "While it runs, this user's commands and programs need neither a directory nor a node, unless the machine has another " +
-            "cluster. It ignores the installed configuration and the BELAY_* variables. It is tuned for low memory use, so do " +
-            "not measure it."},
+            "cluster. It ignores the installed configuration and the BELAY_* variables, except BELAY_LOG_*. It is tuned " +
+            "for low memory use, so do not measure it."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "2:invalid command line or configuration",
@@ -117,7 +118,7 @@ public final class DevCommand implements Callable<Integer>
 
         try
         {
-            lock.requireFree(cluster.services(), cluster.driverDirectory(), spec.commandLine().getErr());
+            lock.requireFree(cluster.services(), cluster.driverDirectory(), ProcessLog.of(spec));
         }
         catch (final IOException ex)
         {

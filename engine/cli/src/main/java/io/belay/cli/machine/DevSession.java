@@ -2,7 +2,10 @@ package io.belay.cli.machine;
 
 import io.belay.cli.common.ShellWords;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+import io.belay.node.config.LogSettings;
 import io.belay.node.internal.MachineService;
 import org.agrona.CloseHelper;
 import picocli.CommandLine;
@@ -15,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -42,12 +46,14 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
     {
         this.cluster = cluster;
         this.registration = registration;
+        final LogSettings settings =
+            ProcessLog.configure(Settings.load(List.of(cluster.file()), System.getenv(), new Properties()));
         file = new PrintWriter(Files.newBufferedWriter(cluster.logFile(), StandardOpenOption.CREATE, StandardOpenOption.APPEND));
-        log = new ServiceLog(file, true);
-        out = new ServiceLog(command.getOut(), false);
-        err = new ServiceLog(command.getErr(), false);
+        log = new ServiceLog(file, true, settings);
+        out = new ServiceLog(command.getOut(), false, LogSettings.DEFAULT);
+        err = new ServiceLog(command.getErr(), false, settings);
         supervisor = new Supervisor(cluster.services(),
-            new ServiceLauncher(isolate(System.getenv()), cluster.driverDirectory()), (service) -> true, this);
+            new ServiceLauncher(isolate(System.getenv()), cluster.driverDirectory(), settings), (service) -> true, this);
     }
 
     /** Returns an environment without Belay's settings. */
@@ -157,7 +163,7 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
     @Override
     public void onOutput(final String service, final String line)
     {
-        log.add(service, line);
+        log.relay(service, line);
     }
 
     @Override

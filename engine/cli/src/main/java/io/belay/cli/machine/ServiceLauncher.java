@@ -1,6 +1,7 @@
 package io.belay.cli.machine;
 
 import io.belay.cli.common.ShellWords;
+import io.belay.node.config.LogSettings;
 import io.belay.support.child.Jvm;
 
 import java.lang.management.ManagementFactory;
@@ -20,10 +21,11 @@ final class ServiceLauncher implements Function<PlannedService, ProcessBuilder>
 
     private final Map<String, String> environment;
 
-    /** @param environment the services' environment, to which the media driver's directory is added. */
-    ServiceLauncher(final Map<String, String> environment, final String driverDirectory)
+    /** @param environment the services' environment, to which the media driver's directory and the log's settings are added. */
+    ServiceLauncher(final Map<String, String> environment, final String driverDirectory, final LogSettings log)
     {
         this.environment = new HashMap<>(environment);
+        this.environment.putAll(log.environment());
         this.environment.remove("NOTIFY_SOCKET"); // Only the supervisor reports readiness.
         this.environment.put("BELAY_AERON_DIR", driverDirectory); // This also keeps the services from reading saved defaults.
     }

@@ -1,10 +1,12 @@
 package io.belay.cli.machine;
 
+import io.belay.cli.log.JsonRecord;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.thread.Interrupts;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
@@ -13,8 +15,13 @@ import java.util.regex.Pattern;
 /** The successive processes of one service. Only the supervisor's thread may call it. */
 final class SupervisedService
 {
+    /** Begins the line that the supervisor adds to the output of a new process. */
+    static final String STARTING = "starting with pid ";
+    /** Replaces the first word of a relayed READY line. */
+    static final String STARTED = "started: ";
+
     /** A line with a message of a {@code belay} command. */
-    static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (.*)");
+    private static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (?!DEBUG )(.*)");
 
     private static final String READY = "READY ";
     private static final long DELAY_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -64,15 +71,21 @@ final class SupervisedService
         }
     }
 
+    /** Returns the message in a line of either format, if it can explain an exit. */
+    static Optional<String> messageIn(final String line)
+    {
+        final Matcher message = MESSAGE.matcher(line);
+
+        return message.matches() ? Optional.of(message.group(1)) :
+            JsonRecord.parse(line).filter((json) -> !"DEBUG".equals(json.level())).map(JsonRecord::message)
+                .filter((text) -> !text.startsWith(" "));
+    }
+
     /** Scripts wait for the supervisor's READY line, so no other line may contain that word. */
     private void onLine(final String line)
     {
-        final Matcher message = MESSAGE.matcher(line);
-        if (message.matches())
-        {
-            lastMessage = message.group(1);
-        }
-        output.accept(plan.name(), line.startsWith(READY) ? "started: " + line.substring(READY.length()) : line);
+        messageIn(line).ifPresent((message) -> lastMessage = message);
+        output.accept(plan.name(), line.startsWith(READY) ? STARTED + line.substring(READY.length()) : line);
     }
 
     /** Returns the exit of the process once, and otherwise null. */

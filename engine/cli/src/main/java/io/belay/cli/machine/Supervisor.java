@@ -78,7 +78,7 @@ final class Supervisor implements AutoCloseable
         final SupervisedService.Exit failure = service.start(launcher.apply(service.plan), nowNs);
         if (null == failure)
         {
-            listener.onOutput(service.plan.name(), "starting with pid " + service.pid());
+            listener.onOutput(service.plan.name(), SupervisedService.STARTING + service.pid());
         }
 
         return failure;

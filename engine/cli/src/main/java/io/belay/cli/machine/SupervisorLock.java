@@ -1,16 +1,15 @@
 package io.belay.cli.machine;
 
-import io.belay.cli.common.FilesAction;
 import io.belay.support.lock.LivenessLocks;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import static java.lang.System.Logger.Level.INFO;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /** Keeps a second supervisor out. The file contains the supervisor's pid, and is deleted after its services have stopped. */
@@ -45,11 +44,12 @@ final class SupervisorLock implements AutoCloseable
     }
 
     /** Requires that no other process has the services' ports or media driver. */
-    void requireFree(final List<PlannedService> services, final String driverDirectory, final PrintWriter err) throws IOException
+    void requireFree(final List<PlannedService> services, final String driverDirectory, final System.Logger log)
+        throws IOException
     {
         if (wasAbandoned)
         {
-            StartChecks.awaitFree(services, driverDirectory, (message) -> FilesAction.warn(err, message));
+            StartChecks.awaitFree(services, driverDirectory, (message) -> log.log(INFO, message));
         }
         else
         {

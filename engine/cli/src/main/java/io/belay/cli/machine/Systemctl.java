@@ -39,7 +39,7 @@ class Systemctl
         try
         {
             return execute(List.of("journalctl", "--output=cat", "--unit=" + unit, "--since=@" + since.getEpochSecond())).lines()
-                .map(SupervisedService.MESSAGE::matcher).filter(Matcher::matches).map((message) -> message.group(1))
+                .map(SupervisedService::messageIn).flatMap(Optional::stream)
                 .reduce((earlier, later) -> later);
         }
         catch (final IOException ex)

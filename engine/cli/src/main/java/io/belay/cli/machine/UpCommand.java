@@ -5,9 +5,11 @@ import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.ShellWords;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.LogSettings;
 import io.belay.node.internal.MachineService;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.thread.Daemons;
@@ -94,7 +96,7 @@ public final class UpCommand implements Callable<Integer>
         @Override
         public void onOutput(final String service, final String line)
         {
-            log.add(service, line);
+            log.relay(service, line);
         }
 
         @Override
@@ -184,7 +186,7 @@ public final class UpCommand implements Callable<Integer>
         try (GracefulStop stop = new GracefulStop(Supervisor.SHUTDOWN_TIMEOUT_MS);
             SupervisorLock lock = new SupervisorLock(lockFile, "'belay up' for " + plan.name()))
         {
-            lock.requireFree(plan.services(), plan.driverDirectory(), spec.commandLine().getErr());
+            lock.requireFree(plan.services(), plan.driverDirectory(), ProcessLog.of(spec));
             supervise(plan, stop);
         }
     }
@@ -202,6 +204,7 @@ public final class UpCommand implements Callable<Integer>
         final Path source = null != file ? file : SavedDefaults.of(System.getenv()).file().stream().findFirst().orElseThrow(() ->
             new ConfigException("there is no configuration: name its file, or write one with 'belay init'"));
         final Settings settings = defineOptions.load(List.of(source));
+        ProcessLog.configure(settings);
         if (!Files.isRegularFile(source))
         {
             throw new ConfigException(source + " is not a regular file, but each service reads it: save it in a file");
@@ -219,8 +222,9 @@ public final class UpCommand implements Callable<Integer>
         final PeerSettingsCheck peers =
             new PeerSettingsCheck(null == only || only.contains(MachineService.NODE) ? plan.node() : null, isForced);
         peers.beforeStart();
-        final ServiceLauncher launcher = new ServiceLauncher(System.getenv(), plan.driverDirectory());
-        try (ServiceLog log = new ServiceLog(spec.commandLine().getErr(), null == System.getenv("JOURNAL_STREAM"));
+        final LogSettings logSettings = LogSettings.from(plan.settings());
+        final ServiceLauncher launcher = new ServiceLauncher(System.getenv(), plan.driverDirectory(), logSettings);
+        try (ServiceLog log = new ServiceLog(spec.commandLine().getErr(), null == System.getenv("JOURNAL_STREAM"), logSettings);
             Supervisor supervisor = new Supervisor(plan.services(), launcher, PlannedService::isEssential, new Output(log)))
         {
             boolean isAnnounced = false;

@@ -1,11 +1,16 @@
 package io.belay.cli.readers;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.belay.cli.common.DefineOptions;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.FrameServer;
+import io.belay.node.ConfigException;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine.Command;
@@ -13,6 +18,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** {@code belay serve}: streams committed frames to readers on other machines. */
 @Command(
@@ -61,15 +68,16 @@ public final class ServeCommand implements Callable<Integer>
                 spec.commandLine(), "--listen must be HOST:PORT, such as 10.0.0.7:" + PORT + ", not '" + listen + "'");
         }
 
+        ProcessLog.configure(logSettings());
+        final System.Logger log = ProcessLog.of(spec);
         final PrintWriter out = spec.commandLine().getOut();
         final PrintWriter err = spec.commandLine().getErr();
         final BelayReader.Context context =
             new BelayReader.Context().aeronDirectoryName(aeronDirectory).node(nodeName);
         try (GracefulStop gracefulStop = new GracefulStop();
-            FrameServer server = FrameServer.launch(context, listen, (error) -> warn(err, error)))
+            FrameServer server = FrameServer.launch(context, listen, (error) -> log.log(WARNING, error.getMessage())))
         {
-            out.println("READY serve endpoint=" + server.endpoint());
-            out.flush();
+            ProcessLog.printReady(out, "READY serve endpoint=" + server.endpoint());
             ServiceManager.notifyReady(System.getenv(), err);
             server.run(gracefulStop::isRequested);
         }
@@ -77,9 +85,16 @@ public final class ServeCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
-    private static void warn(final PrintWriter err, final Throwable error)
+    /** This command needs no configuration, so it must also start if the saved one is unreadable. */
+    private static Settings logSettings()
     {
-        err.println("belay: " + error.getMessage());
-        err.flush();
+        try
+        {
+            return new DefineOptions().load(null);
+        }
+        catch (final ConfigException ex)
+        {
+            return new DefineOptions().load(List.of());
+        }
     }
 }

@@ -8,11 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.cli.common.FatalErrors;
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.cli.watch.RedisStatusFile;
 import io.belay.driver.BelayDriver;
 import io.belay.node.ConfigException;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.redis.RedisGateway;
 import io.belay.redis.server.Server;
@@ -21,6 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** {@code belay redis}: runs a gateway for Redis clients until it is stopped. */
 @Command(
@@ -61,8 +64,11 @@ public final class RedisCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        final RedisSettings settings = new RedisSettings(options.settings(), Runtime.getRuntime().maxMemory());
-        settings.warnings().forEach((warning) -> log("WARNING " + warning));
+        final Settings all = options.settings();
+        ProcessLog.configure(all);
+        final System.Logger log = ProcessLog.of(spec);
+        final RedisSettings settings = new RedisSettings(all, Runtime.getRuntime().maxMemory());
+        settings.warnings().forEach((warning) -> log.log(WARNING, "WARNING " + warning));
         try (GracefulStop gracefulStop = new GracefulStop(SHUTDOWN_TIMEOUT_MS);
             BelayDriver embedded = settings.launchDriverIfNeeded())
         {
@@ -71,16 +77,16 @@ public final class RedisCommand implements Callable<Integer>
             try (RedisGateway gateway = start(settings, driver);
                 RedisStatusFile status = new RedisStatusFile(Path.of(driver), gateway.address(), isPortRandom))
             {
-                final StatusPublisher publisher = new StatusPublisher(gateway, status, this::log);
+                final StatusPublisher publisher = new StatusPublisher(gateway, status, log);
                 publisher.publish();
                 if (!BelayDriver.isAliveIn(driver))
                 {
-                    log("WARNING no media driver is running in " + driver + ", so commands fail until 'belay driver' is started");
+                    log.log(WARNING,
+                        "WARNING no media driver is running in " + driver + ", so commands fail until 'belay driver' is started");
                 }
 
                 final PrintWriter out = spec.commandLine().getOut();
-                out.println("READY redis" + settings.describe() + " address=" + Server.text(gateway.address()));
-                out.flush();
+                ProcessLog.printReady(out, "READY redis" + settings.describe() + " address=" + Server.text(gateway.address()));
                 ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
                 while (!gracefulStop.isRequested())
                 {
@@ -99,7 +105,7 @@ public final class RedisCommand implements Callable<Integer>
     {
         try
         {
-            return RedisGateway.start(settings.config(driver).log(this::log));
+            return RedisGateway.start(settings.config(driver).log(ProcessLog.of(spec)));
         }
         catch (final IllegalArgumentException ex)
         {
@@ -119,10 +125,5 @@ public final class RedisCommand implements Callable<Integer>
         {
             throw new IllegalStateException("the gateway has stopped because of an internal error: " + failure, failure);
         }
-    }
-
-    private void log(final String message)
-    {
-        FilesAction.warn(spec.commandLine().getErr(), message);
     }
 }

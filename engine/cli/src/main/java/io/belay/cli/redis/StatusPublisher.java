@@ -6,11 +6,12 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketException;
-import java.util.function.Consumer;
 
 import io.belay.cli.watch.RedisStatusFile;
 import io.belay.redis.RedisGateway;
 import io.belay.redis.command.RedisStatistic;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Writes a gateway's statistics to its status file, with the time at which it last responded to a client. A gateway that sends
@@ -23,12 +24,12 @@ final class StatusPublisher
 
     private final RedisGateway gateway;
     private final RedisStatusFile file;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private long respondedMs = System.currentTimeMillis();
     private long sentBytes;
     private boolean isFailing;
 
-    StatusPublisher(final RedisGateway gateway, final RedisStatusFile file, final Consumer<String> log)
+    StatusPublisher(final RedisGateway gateway, final RedisStatusFile file, final System.Logger log)
     {
         this.gateway = gateway;
         this.file = file;
@@ -54,7 +55,7 @@ final class StatusPublisher
         {
             if (!isFailing)
             {
-                log.accept("WARNING cannot write the gateway's status for 'belay metrics', and will keep trying: " + ex);
+                log.log(WARNING, "WARNING cannot write the gateway's status for 'belay metrics', and will keep trying: " + ex);
             }
 
             isFailing = true;

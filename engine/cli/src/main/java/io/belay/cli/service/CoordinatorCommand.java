@@ -8,8 +8,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.belay.cli.common.DefineOptions;
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.InputPath;
+import io.belay.cli.log.ProcessLog;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.Coordinator;
 import io.belay.coordination.server.CoordinatorLog;
@@ -33,6 +33,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /** {@code belay coordinator}: runs one member of the coordinator cluster until the process is stopped. */
 @Command(
@@ -82,6 +86,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     public Integer call()
     {
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defineOptions.values());
+        ProcessLog.configure(settings);
         final CoordinatorConfig config = CoordinatorConfig.from(settings);
         final LinkConfig linkConfig = LinkSettings.from(settings);
         final PrintWriter out = spec.commandLine().getOut();
@@ -104,14 +109,13 @@ public final class CoordinatorCommand implements Callable<Integer>
         {
             if (null != link)
             {
-                link.warnings().forEach((warning) -> FilesAction.warn(spec.commandLine().getErr(), "WARNING " + warning));
+                link.warnings().forEach((warning) -> log(WARNING, "WARNING " + warning));
             }
 
-            CopyOnWrite.warning(config.directory()).ifPresent(this::log);
+            CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log(WARNING, warning));
             coordinator.start(new QuorumListener());
-            out.println("READY coordinator member=" + coordinator + " pid=" + ProcessHandle.current().pid() +
+            ProcessLog.printReady(out, "READY coordinator member=" + coordinator + " pid=" + ProcessHandle.current().pid() +
                 " members=" + config.members().all().size() + " dir=" + config.directory());
-            out.flush();
             ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             stop.await();
         }
@@ -125,21 +129,21 @@ public final class CoordinatorCommand implements Callable<Integer>
         @Override
         public void onUnreachable(final NoCoordinatorException loss)
         {
-            log("this coordinator is waiting for a quorum: no decisions are made until a majority of the coordinators is " +
+            log(WARNING,
+                "this coordinator is waiting for a quorum: no decisions are made until a majority of the coordinators is " +
                 "running");
         }
 
         @Override
         public void onReachable(final NoCoordinatorException loss)
         {
-            log("this coordinator has joined a quorum: the coordinators can make decisions");
+            log(INFO, "this coordinator has joined a quorum: the coordinators can make decisions");
         }
     }
 
-    private void log(final String text)
+    private void log(final System.Logger.Level level, final String text)
     {
-        spec.commandLine().getErr().println("belay: " + text);
-        spec.commandLine().getErr().flush();
+        ProcessLog.of(spec).log(level, text);
     }
 
     private static void onTerminated(final AtomicBoolean hasTerminated, final StopSignal stop)
@@ -153,7 +157,7 @@ public final class CoordinatorCommand implements Callable<Integer>
     {
         if (!NodeCoordinator.isRoutine(error))
         {
-            log(NodeCoordinator.inWords(name, error));
+            log(ERROR, NodeCoordinator.inWords(name, error));
         }
     }
 }

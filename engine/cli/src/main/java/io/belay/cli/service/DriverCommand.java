@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 import io.aeron.CommonContext;
+import io.belay.cli.log.ProcessLog;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverLaunch;
@@ -23,7 +24,10 @@ import io.belay.driver.Preflight;
 import io.belay.driver.PropertiesSource;
 import io.belay.driver.TimerSlack;
 import io.belay.driver.seal.Secret;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.LogSettings;
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
 import picocli.CommandLine.Command;
@@ -32,6 +36,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** {@code belay driver}: runs a media driver until the process is stopped. */
 @Command(
@@ -123,6 +129,7 @@ public final class DriverCommand implements Callable<Integer>
         {
             final DriverConfig config = config();
             config.link(); // Rejects a secret that was given instead of its file's path, before anything is printed.
+            ProcessLog.configure(logSettings());
             requireValidSettings(config);
 
             return isPrintConfig ? print(config) : run(config);
@@ -183,13 +190,29 @@ public final class DriverCommand implements Callable<Integer>
         config = config.withSystemProperties(System.getProperties());
         for (final Map.Entry<String, String> define : defines.entrySet())
         {
-            if (!PROFILE_KEY.equals(define.getKey()))
+            if (!PROFILE_KEY.equals(define.getKey()) && !LogSettings.KEYS.contains(define.getKey()))
             {
                 config = config.with(define.getKey(), define.getValue(), "-D");
             }
         }
 
         return directory == null ? config : config.withDirectory(directory.toString());
+    }
+
+    /** Reads the files separately, because they may be bundled ones, which have no path. */
+    private Settings logSettings()
+    {
+        Settings settings = Settings.load(List.of(), System.getenv(), System.getProperties(), defines);
+        for (final String key : LogSettings.KEYS)
+        {
+            for (int i = files.size() - 1; i >= 0 && !settings.isSet(key); i--)
+            {
+                final String value = PropertiesSource.named(files.get(i)).getProperty(key);
+                settings = null == value ? settings : settings.with(key, value, files.get(i));
+            }
+        }
+
+        return settings;
     }
 
     /** Returns the profile to use. A node's properties file can set it too, so a single file configures both processes. */
@@ -234,19 +257,17 @@ public final class DriverCommand implements Callable<Integer>
             warn(driver.warnings());
             if (null != driver.link())
             {
-                driver.link().warnings().forEach((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
-                spec.commandLine().getErr().flush();
+                driver.link().warnings().forEach((warning) -> ProcessLog.of(spec).log(WARNING, "WARNING " + warning));
                 driver.link().warmUp();
             }
 
             System.gc(); // Collect the start-up garbage now, so that later collections are short and rare.
-            new DriverScheduling(config).standaloneCompiler().applyDefault(System.err::println);
+            new DriverScheduling(config).standaloneCompiler().applyDefault(Loggers.lines(ProcessLog.of(spec)));
             final PrintWriter out = spec.commandLine().getOut();
-            out.println("READY driver dir=" + driver.aeronDirectoryName() +
+            ProcessLog.printReady(out, "READY driver dir=" + driver.aeronDirectoryName() +
                 " pid=" + ProcessHandle.current().pid() + " profile=" + config.profile() +
                 " cores=" + Runtime.getRuntime().availableProcessors() +
                 (null == driver.link() ? "" : " secret=" + Secret.nameOf(driver.link().keyring().sealingId())));
-            out.flush();
             ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             stop.await();
             if (driver.failure() instanceof DriverRefusedException refusal)

@@ -1,6 +1,7 @@
 package io.belay.cli.service;
 
-import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -10,6 +11,7 @@ import java.util.function.LongPredicate;
 
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
+import io.belay.cli.log.ProcessLog;
 import io.belay.driver.TimerSlack;
 import io.belay.node.ConfigException;
 import io.belay.node.Node;
@@ -20,6 +22,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.runtime.NodeEventLog;
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
 import picocli.CommandLine.Command;
@@ -28,6 +31,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * {@code belay node}: runs a node until the process is stopped. If the media driver is lost, the node restarts within the same
@@ -77,7 +83,7 @@ public final class NodeCommand implements Callable<Integer>
         final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defineOptions.values());
         final NodeConfig config = configOf(settings);
         settings.warnings()
-            .forEach((warning) -> spec.commandLine().getErr().println("belay: WARNING " + warning));
+            .forEach((warning) -> ProcessLog.of(spec).log(WARNING, "WARNING " + warning));
         if (printConfig)
         {
             settings.listing().forEach(spec.commandLine().getOut()::println);
@@ -89,7 +95,7 @@ public final class NodeCommand implements Callable<Integer>
         TimerSlack.setNs(1);
         NodeCoordinator.keepStacksOffStandardError();
         try (StopSignal stop = new StopSignal();
-            NodeCoordinator coordinator = coordinator(config);
+            NodeCoordinator coordinator = new NodeCoordinator(config);
             AutoCloseable journalLock = config.keepJournal())
         {
             final long timeoutNs = config.driverTimeoutNs();
@@ -107,6 +113,8 @@ public final class NodeCommand implements Callable<Integer>
     {
         try
         {
+            ProcessLog.configure(settings);
+
             return NodeConfig.from(settings);
         }
         catch (final ConfigException ex)
@@ -120,28 +128,22 @@ public final class NodeCommand implements Callable<Integer>
         }
     }
 
-    @SuppressWarnings("ClosingStandardOutputStreams") // The coordinator does not close its log stream.
-    private static NodeCoordinator coordinator(final NodeConfig config)
-    {
-        return new NodeCoordinator(config, System.err);
-    }
-
     /**
      * Starts the node, runs it until it stops, and closes it completely.
      *
      * @return the failure that stopped the node, or null if it was asked to stop.
      */
-    @SuppressWarnings("ClosingStandardOutputStreams") // The node does not close its log stream.
     private NodeFailure run(
         final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate shouldKeepWaiting)
     {
         final AtomicReference<NodeFailure> failure = new AtomicReference<>();
         try (Node node =
-            Node.launch(config, System.err, (cause) -> onFailure(cause, failure, stop), shouldKeepWaiting, coordinator))
+            Node.launch(config, (cause) -> onFailure(cause, failure, stop), shouldKeepWaiting, coordinator))
         {
             System.gc(); // Promote start-up objects now: a collection under load then takes 2 to 10 ms instead of 35 to 95.
-            config.scheduling().standaloneCompiler(config.driverProfile(), config.idle()).applyDefault(System.err::println);
-            printReady(node, config, System.out);
+            config.scheduling().standaloneCompiler(config.driverProfile(), config.idle())
+                .applyDefault(Loggers.lines(ProcessLog.of(spec)));
+            printReady(node, config, new PrintWriter(System.out, false, StandardCharsets.UTF_8));
             ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             while (null == failure.get() && !stop.isProcessExiting())
             {
@@ -186,19 +188,18 @@ public final class NodeCommand implements Callable<Integer>
     {
         if (null != failure)
         {
-            spec.commandLine().getErr().println("belay: " + failure.withoutRestart() +
+            ProcessLog.of(spec).log(ERROR, failure.withoutRestart() +
                 (failure.isPassing() ? "; the node restarts automatically as soon as a media driver is running" : ""));
         }
     }
 
-    private static void printReady(final Node node, final NodeConfig config, final PrintStream out)
+    private static void printReady(final Node node, final NodeConfig config, final PrintWriter out)
     {
-        out.println("READY node=" + config.self().name() + " pid=" + ProcessHandle.current().pid() + " endpoint=" +
+        ProcessLog.printReady(out, "READY node=" + config.self().name() + " pid=" + ProcessHandle.current().pid() + " endpoint=" +
             config.self().endpoint() + " markets=" + config.markets().size() + " dir=" + config.directory() +
             " aeron.dir=" + node.aeronDirectory() + String.format(Locale.ROOT, " journalId=%016x", node.journalId()) +
             " linkDriver=" + (node.hasPrivateDriver() ? "private" : "shared") +
             " idle=" + config.idle() + (null == config.coordinator() ? "" : " coordinator=" + config.coordinator().name()) +
             " threading=" + config.threading() + " driver=" + (config.driverEmbedded() ? "embedded" : "separate"));
-        out.flush();
     }
 }

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * The replicas of key-value stores beside this machine's nodes. Each node is expected to have a replica of every shard of each
@@ -36,7 +35,7 @@ public final class MonitoredStores implements AutoCloseable
     private final Map<String, List<String>> lastMarkets = new HashMap<>();
     private final Map<String, ShardMap> lastMaps = new HashMap<>();
     private final boolean hasClusterConfiguration;
-    private final Consumer<String> warnings;
+    private final System.Logger warnings;
     /** The names of the stores, by node. */
     private final Map<String, Set<String>> expected = new HashMap<>();
     private final Map<Location, StorePoller> pollers = new HashMap<>();
@@ -57,7 +56,7 @@ public final class MonitoredStores implements AutoCloseable
     }
 
     /** @param warnings receives the reasons why a running replica cannot be asked, from any thread. */
-    public MonitoredStores(final Settings settings, final Consumer<String> warnings)
+    public MonitoredStores(final Settings settings, final System.Logger warnings)
     {
         this.warnings = warnings;
         settings.between("belay.kv.", ".markets").forEach((store) -> configured.put(

@@ -11,6 +11,7 @@ import io.aeron.exceptions.AeronException;
 import io.belay.coordination.server.StatusRequest;
 import io.belay.node.runtime.NodeReport;
 import io.belay.sbe.group.StatePartDecoder;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
@@ -71,7 +72,8 @@ public final class NodeReportClient implements AutoCloseable
      */
     public NodeReportClient(final Map<String, String> endpoints, final String aeronDirectory)
     {
-        streams = AeronStreams.connect(aeronDirectory, "belay-node-look", Connector.TIMEOUT_NS, (error) -> { });
+        streams = AeronStreams.connect(aeronDirectory, "belay-node-look", Connector.TIMEOUT_NS,
+            Loggers.debugHandler(NodeReportClient.class));
         endpoints.forEach((name, endpoint) -> nodeRequests.put(name, new NodeRequest(endpoint)));
     }
 
@@ -117,7 +119,8 @@ public final class NodeReportClient implements AutoCloseable
         if (null == nodeRequest.probe && null != nodeRequest.stream && !nodeRequest.stream.isConnected())
         {
             nodeRequest.probe = streams.ofThread(null).outboundSoon(
-                Connector.requestChannel(nodeRequest.endpoint), NodeReport.PROBE_STREAM_ID, (error) -> { });
+                Connector.requestChannel(nodeRequest.endpoint), NodeReport.PROBE_STREAM_ID,
+                Loggers.debugHandler(NodeReportClient.class));
         }
     }
 

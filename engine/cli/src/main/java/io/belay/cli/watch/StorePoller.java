@@ -2,6 +2,7 @@ package io.belay.cli.watch;
 
 import io.belay.kv.BelayStore;
 import io.belay.kv.StoreSurvey;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import org.agrona.CloseHelper;
 
@@ -14,7 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Asks the replicas of all shards of one store at one media driver for their statistics, as a client that never appends. The
@@ -33,7 +35,7 @@ final class StorePoller implements AutoCloseable
 
     private final Path driver;
     private final String store;
-    private final Consumer<String> warnings;
+    private final System.Logger warnings;
     private final ExecutorService executor;
     private Future<StoreSurvey> responses = CompletableFuture.completedFuture(NO_RESPONSE);
     private long requestedNs;
@@ -41,7 +43,7 @@ final class StorePoller implements AutoCloseable
     private BelayStore client;
     private String lastWarning = "";
 
-    StorePoller(final Path driver, final String store, final Consumer<String> warnings)
+    StorePoller(final Path driver, final String store, final System.Logger warnings)
     {
         this.driver = driver;
         this.store = store;
@@ -77,7 +79,7 @@ final class StorePoller implements AutoCloseable
         }
         catch (final ExecutionException ex)
         {
-            warnings.accept(describe(ex.getCause().toString()));
+            warnings.log(WARNING, describe(ex.getCause().toString()));
             return NO_RESPONSE;
         }
     }
@@ -99,7 +101,7 @@ final class StorePoller implements AutoCloseable
         try
         {
             client = BelayStore.connect(new BelayStore.Context(store).aeronDirectoryName(driver.toString())
-                .connectTimeoutNs(CONNECT_TIMEOUT_NS).errorHandler((error) -> { }));
+                .connectTimeoutNs(CONNECT_TIMEOUT_NS).errorHandler(Loggers.debugHandler(StorePoller.class)));
             lastWarning = "";
 
             return client.shards().survey();
@@ -110,7 +112,7 @@ final class StorePoller implements AutoCloseable
             final String warning = describe(ex.getMessage());
             if (!warning.equals(lastWarning) && !executor.isShutdown())
             {
-                warnings.accept(warning);
+                warnings.log(WARNING, warning);
             }
 
             lastWarning = warning;
@@ -140,7 +142,7 @@ final class StorePoller implements AutoCloseable
         {
             if (!executor.awaitTermination(TIMEOUT_NS, TimeUnit.NANOSECONDS))
             {
-                warnings.accept("cannot disconnect from store '" + store + "': its media driver does not respond");
+                warnings.log(WARNING, "cannot disconnect from store '" + store + "': its media driver does not respond");
             }
         }
         catch (final InterruptedException ex)

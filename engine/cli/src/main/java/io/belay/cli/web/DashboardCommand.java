@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.common.MachineOptions;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.journal.OutputFile;
 import io.belay.node.Settings;
@@ -85,8 +85,9 @@ public final class DashboardCommand implements Callable<Integer>
         }
 
         final Settings settings = options.settings();
+        ProcessLog.configure(settings);
         try (DashboardData data = new DashboardData(settings, options.nodes(settings),
-            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning)));
+            new MonitoredStores(settings, ProcessLog.of(spec)));
             HeatData heat = new HeatData(settings, options.nodes(settings), null == showsKeys ? server.isLoopback() : showsKeys))
         {
             server.with("/heat.json",

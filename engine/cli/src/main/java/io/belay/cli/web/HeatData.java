@@ -8,6 +8,7 @@ import io.belay.kv.Result;
 import io.belay.kv.StoreException;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
+import io.belay.support.log.Loggers;
 import io.belay.support.text.JsonLine;
 import org.agrona.CloseHelper;
 
@@ -115,7 +116,7 @@ final class HeatData implements AutoCloseable
         try
         {
             return BelayStore.connect(new BelayStore.Context(store).aeronDirectoryName(driver.toString()).remote(isRemote)
-                .connectTimeoutNs(TIMEOUT_NS).timeoutNs(TIMEOUT_NS).errorHandler((error) -> { }));
+                .connectTimeoutNs(TIMEOUT_NS).timeoutNs(TIMEOUT_NS).errorHandler(Loggers.debugHandler(HeatData.class)));
         }
         catch (final StoreException | IllegalArgumentException ex)
         {

@@ -9,11 +9,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.MachineOptions;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.ServiceLock;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.cli.watch.CoordinatorMetrics;
 import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
@@ -32,6 +32,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+
+import static java.lang.System.Logger.Level.INFO;
 
 /** The {@code belay metrics} command: a Prometheus exporter, with liveness and readiness probes, for this machine's nodes. */
 @Command(
@@ -80,8 +82,8 @@ public final class MetricsCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final Settings settings = options.settings();
-        try (MonitoredStores stores =
-            new MonitoredStores(settings, (warning) -> FilesAction.warn(spec.commandLine().getErr(), warning)))
+        ProcessLog.configure(settings);
+        try (MonitoredStores stores = new MonitoredStores(settings, ProcessLog.of(spec)))
         {
             return run(settings, stores);
         }
@@ -105,7 +107,7 @@ public final class MetricsCommand implements Callable<Integer>
         };
         if (nodes.directories().isEmpty() && coordinators.directories().isEmpty())
         {
-            FilesAction.warn(spec.commandLine().getErr(), "so far " + nodes.noNodesMessage());
+            ProcessLog.of(spec).log(INFO, "so far " + nodes.noNodesMessage());
         }
 
         if (isOnce)

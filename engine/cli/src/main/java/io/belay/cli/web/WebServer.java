@@ -1,5 +1,6 @@
 package io.belay.cli.web;
 
+import static java.lang.System.Logger.Level.ERROR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -17,8 +18,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.belay.cli.common.FilesAction;
 import io.belay.cli.journal.output.GracefulStop;
+import io.belay.cli.log.ProcessLog;
 import io.belay.support.process.ServiceManager;
 import io.belay.transport.HostAddress;
 import picocli.CommandLine.Model.CommandSpec;
@@ -120,10 +121,9 @@ final class WebServer
             server.setExecutor(threads);
             server.createContext("/", this::handle);
             server.start();
-            spec.commandLine().getOut().println("READY " + spec.name() + " url=http://" +
+            ProcessLog.printReady(spec.commandLine().getOut(), "READY " + spec.name() + " url=http://" +
                 (address.getHostString().contains(":") ? '[' + address.getHostString() + ']' : address.getHostString()) + ':' +
                 server.getAddress().getPort() + path);
-            spec.commandLine().getOut().flush();
             ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
             while (!gracefulStop.isRequested() && !Thread.currentThread().isInterrupted())
             {
@@ -222,7 +222,7 @@ final class WebServer
         }
         catch (final IOException | RuntimeException ex)
         {
-            FilesAction.warn(spec.commandLine().getErr(), "cannot build the HTTP response: " + ex);
+            ProcessLog.of(spec).log(ERROR, "cannot build the HTTP response: " + ex);
             return Response.text(HttpURLConnection.HTTP_INTERNAL_ERROR, ex.toString());
         }
     }

@@ -12,6 +12,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.SteadyEpochClock;
 import org.agrona.CloseHelper;
@@ -19,6 +20,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * A running coordinator. It can be killed at any time and restarted immediately. If it fails to join a cluster that has a leader,
@@ -114,7 +117,8 @@ public final class Coordinator implements AutoCloseable
 
     private void onJoinTimeout()
     {
-        System.err.println("belay: WARNING coordinator " + self.name() + " has not completed its election in time, and " +
+        Loggers.of(Coordinator.class).log(WARNING,
+            "WARNING coordinator " + self.name() + " has not completed its election in time, and " +
             "restarts. If this repeats, check its disk and its network.");
         restart();
     }

@@ -20,6 +20,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.group.NodeRemovedDecoder;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;
@@ -80,7 +81,8 @@ public final class CoordinatorAdminClient implements AutoCloseable
     {
         this.members = members;
         log = new CoordinatorLog(members, aeronDirectory, StatusRequest.RESPONSE_PORT, CoordinatorLog.Listener.NONE);
-        streams = AeronStreams.connect(aeronDirectory, "belay-group-look", Connector.TIMEOUT_NS, (error) -> {});
+        streams = AeronStreams.connect(aeronDirectory, "belay-group-look", Connector.TIMEOUT_NS,
+            Loggers.debugHandler(CoordinatorAdminClient.class));
     }
 
     /**

@@ -23,6 +23,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.LinearizableReads;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.MonitoredThreadFactory;
@@ -106,7 +107,8 @@ final class CoordinatorIncarnation implements AutoCloseable
         threads.onDeath((cause) -> onThreadDeath(cause, aeronDirectory.getParent()));
         closeOnShutdown(ScopedSystemProperties.callWith(Map.of(), () -> drivers.apply(contexts.driver())));
         makePrivate(aeronDirectory);
-        final AeronStreams streams = closeOnShutdown(AeronStreams.connect(contexts.client(), this::onError, (cause) -> {}));
+        final AeronStreams streams = closeOnShutdown(AeronStreams.connect(contexts.client(), this::onError,
+            Loggers.debugHandler(CoordinatorIncarnation.class)::onError));
         final Aeron aeron = streams.aeron();
         final Archive archive = closeOnShutdown(Archive.launch(contexts.archive()));
         new CoordinatorRejoin(members, self, directory, contexts, aeron)

@@ -17,6 +17,7 @@ import io.aeron.cluster.codecs.AdminResponseCode;
 import io.aeron.logbuffer.Header;
 import io.belay.coordination.ReplicatedLog;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
@@ -279,7 +280,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             driver = null;
             driver = AeronStreams.connect(
                 new Aeron.Context().aeronDirectoryName(aeronDirectory).clientName("belay-group").useConductorAgentInvoker(true),
-                (error) -> {}, (cause) -> {}, (waitedNs) -> waitedNs < RETRY_NS);
+                Loggers.debugHandler(CoordinatorLog.class), Loggers.debugHandler(CoordinatorLog.class)::onError,
+                    (waitedNs) -> waitedNs < RETRY_NS);
         }
 
         final List<GroupMembers.Member> contacted = membersToContact();
@@ -310,7 +312,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             .egressStreamId(RESPONSE_STREAM_ID)
             .messageTimeoutNs(openTimeoutNs())
             .newLeaderTimeoutNs(TIMEOUT_NS)
-            .errorHandler((error) -> {})
+            .errorHandler(Loggers.debugHandler(CoordinatorLog.class))
             .egressListener(new EgressAdapter()));
     }
 

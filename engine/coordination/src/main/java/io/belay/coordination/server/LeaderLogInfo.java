@@ -12,6 +12,7 @@ import io.aeron.cluster.codecs.MessageHeaderEncoder;
 import io.aeron.cluster.codecs.NewLeadershipTermDecoder;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
@@ -63,7 +64,8 @@ record LeaderLogInfo(int leaderId, long recordingId, long logEnd, long commitPos
             .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
         final CanvassResponseHandler responses = new CanvassResponseHandler(term);
         try (AeronStreams streams =
-            AeronStreams.connect(aeronDirectory, "belay-group-return", Connector.TIMEOUT_NS, (error) -> {});
+            AeronStreams.connect(aeronDirectory, "belay-group-return", Connector.TIMEOUT_NS,
+                Loggers.debugHandler(LeaderLogInfo.class));
             InboundStream inbound = streams.inbound(Channels.udp(self.consensusEndpoint()), STREAM_ID, SourceListener.NONE))
         {
             final List<OutboundStream> others = new ArrayList<>();

@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
@@ -17,6 +16,8 @@ import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.wire.MarketId;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Wraps an object store for the cold tier's writers. Objects known to be corrupt are omitted from listings, so that they are
@@ -28,7 +29,7 @@ public final class GuardedStore implements SegmentStore
     private final SegmentStore store;
     private final boolean mayDelete;
     private final Set<String> corrupt;
-    private final Consumer<String> log;
+    private final System.Logger log;
     /** The market prefixes in which a delete has been refused since the last {@link #retryDeletes}. */
     private final Set<String> refusedPrefixes = new HashSet<>();
     private final Map<String, IOException> refusalsByPrefix = new HashMap<>();
@@ -40,7 +41,7 @@ public final class GuardedStore implements SegmentStore
      * @param corrupt the names of corrupt objects; may be shared with other threads. A name is removed when its object is
      *                replaced.
      */
-    public GuardedStore(final SegmentStore store, final boolean mayDelete, final Set<String> corrupt, final Consumer<String> log)
+    public GuardedStore(final SegmentStore store, final boolean mayDelete, final Set<String> corrupt, final System.Logger log)
     {
         this.store = store;
         this.mayDelete = mayDelete;
@@ -153,7 +154,7 @@ public final class GuardedStore implements SegmentStore
         {
             if (!isRefusalLogged)
             {
-                log.accept("WARNING old objects are not pruned because a delete was refused: " + ex.getMessage() +
+                log.log(WARNING, "WARNING old objects are not pruned because a delete was refused: " + ex.getMessage() +
                     ". Uploads continue. For a write-once object store, set belay.files.cold.snapshots=0");
             }
 

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
@@ -34,12 +33,16 @@ import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.wal.Alone;
+import io.belay.support.log.Loggers;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Executes a {@link RebuildPlan} by writing a new journal and its snapshots to a node's directory.
@@ -61,7 +64,7 @@ public final class Rebuild
     private final RebuildPlan plan;
     private final RebuildDirectory directory;
     private final Takeover takeover;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final LongConsumer progress;
     /** The plans of which the journal is known to be a prefix. */
     private final Set<MarketPlan> verified = new HashSet<>();
@@ -111,7 +114,7 @@ public final class Rebuild
         final RebuildPlan plan,
         final RebuildDirectory directory,
         final Takeover takeover,
-        final Consumer<String> log,
+        final System.Logger log,
         final LongConsumer progress)
     {
         this.plan = plan;
@@ -147,7 +150,7 @@ public final class Rebuild
         }
         catch (final CorruptJournalException ex)
         {
-            log.accept("starting over: the unfinished journal in " + directory + " is corrupt");
+            log.log(WARNING, "starting over: the unfinished journal in " + directory + " is corrupt");
 
             return null;
         }
@@ -163,17 +166,17 @@ public final class Rebuild
         {
             journal = opened;
             snapshots = FileSnapshotStore.open(new SnapshotConfig(snapshotsDirectory(), SnapshotConfig.KEPT_COUNT_DEFAULT, 0),
-                (error) -> log.accept(error.getMessage()));
+                (error) -> log.log(WARNING, error.getMessage()));
             if (isResumed && !isPrefixOfPlan())
             {
-                log.accept("starting over: the unfinished rebuild in " + directory + " does not match this plan");
+                log.log(WARNING, "starting over: the unfinished rebuild in " + directory + " does not match this plan");
 
                 return null;
             }
 
             if (isResumed)
             {
-                log.accept("resuming the rebuild in " + directory + " after " + journal.appendedSequence() + " entries");
+                log.log(INFO, "resuming the rebuild in " + directory + " after " + journal.appendedSequence() + " entries");
             }
 
             for (final PlannedMarket market : plan.markets().values())
@@ -206,7 +209,8 @@ public final class Rebuild
     private static AgentRunner startHousekeeping(final ChronicleJournal journal)
     {
         final AgentRunner runner =
-            new AgentRunner(new SleepingIdleStrategy(HOUSEKEEPING_IDLE_NS), (error) -> {}, null, journal.housekeeping());
+            new AgentRunner(new SleepingIdleStrategy(HOUSEKEEPING_IDLE_NS), Loggers.debugHandler(Rebuild.class), null,
+                journal.housekeeping());
         AgentRunner.startOnThread(runner);
 
         return runner;

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.belay.files.store.RateLimiter;
@@ -24,6 +23,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Serves file requests from peers. Not thread-safe. Calls block on disk reads. */
 public final class FileServer extends FileSender<PullRequest>
 {
@@ -37,7 +38,7 @@ public final class FileServer extends FileSender<PullRequest>
     private final Function<String, ServerSession> opener;
     private final Source source;
     private final RateLimiter rateLimiter;
-    private final Consumer<String> errorLog;
+    private final System.Logger errorLog;
     /** Sessions expire later than transfers, so that a session outlives the transfers that use its stream. */
     private final SessionTable<ServerSession> sessions =
         new SessionTable<>(CONFIG.transfersMax(), CONFIG.timeoutNs() + 1, this::onBadEndpoint);
@@ -71,7 +72,7 @@ public final class FileServer extends FileSender<PullRequest>
         final Function<String, OutboundStream> streams,
         final Source source,
         final RateLimiter rateLimiter,
-        final Consumer<String> errorLog)
+        final System.Logger errorLog)
     {
         super(CONFIG);
         this.requests = requests;
@@ -108,7 +109,7 @@ public final class FileServer extends FileSender<PullRequest>
     {
         if (null != cause)
         {
-            errorLog.accept("a peer " + reason);
+            errorLog.log(WARNING, "a peer " + reason);
         }
     }
 
@@ -181,7 +182,7 @@ public final class FileServer extends FileSender<PullRequest>
         {
             if (null != cause)
             {
-                errorLog.accept("'" + request.requestedContent().name() + "' was requested by a peer but cannot be read: " +
+                errorLog.log(WARNING, "'" + request.requestedContent().name() + "' was requested by a peer but cannot be read: " +
                     cause.getMessage());
             }
 

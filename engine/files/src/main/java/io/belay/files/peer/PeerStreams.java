@@ -3,7 +3,6 @@ package io.belay.files.peer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.transport.AeronStreams;
@@ -75,7 +74,7 @@ public final class PeerStreams implements AutoCloseable
         final int mtuBytes,
         final FileServer.Source source,
         final RateLimiter rateLimiter,
-        final Consumer<String> errorLog)
+        final System.Logger errorLog)
     {
         final InboundStream requests =
             CachingNameResolver.openWithRetries(

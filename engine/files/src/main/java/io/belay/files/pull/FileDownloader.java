@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerDownload;
 import org.agrona.CloseHelper;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Ensures that the local file store contains every published file. Announced files enter a bounded queue that never blocks, and
@@ -40,7 +41,7 @@ public final class FileDownloader implements AutoCloseable
     private final LocalFileStore fileStore;
     private final String localName;
     private final Supplier<List<Peer>> peers;
-    private final Consumer<String> errorLog;
+    private final System.Logger errorLog;
     private final List<DownloadWorker> workers = new ArrayList<>();
     private final List<PeerDownload> peerDownloads = new ArrayList<>();
     private final Set<String> queue = new LinkedHashSet<>();
@@ -93,7 +94,7 @@ public final class FileDownloader implements AutoCloseable
         final String localName,
         final Sources sources,
         final LongSupplier clientIds,
-        final Consumer<String> errorLog)
+        final System.Logger errorLog)
     {
         this.manifest = manifest;
         this.fileStore = fileStore;
@@ -145,7 +146,7 @@ public final class FileDownloader implements AutoCloseable
         }
         catch (final UncheckedIOException ex)
         {
-            errorLog.accept("'" + removal.name() + "' could not be removed: " + ex.getMessage());
+            errorLog.log(WARNING, "'" + removal.name() + "' could not be removed: " + ex.getMessage());
         }
     }
 
@@ -243,7 +244,7 @@ public final class FileDownloader implements AutoCloseable
                 hasFailed = true;
                 missed.add(file.name());
                 nextScanNs = nowNs + Math.min(nextScanNs - nowNs, retryNs);
-                errorLog.accept("'" + file.name() + "' could not be downloaded: " + worker.error());
+                errorLog.log(WARNING, "'" + file.name() + "' could not be downloaded: " + worker.error());
             }
         }
 

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
 import io.belay.files.store.StoredObject;
 import io.belay.journal.Sha256;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Uploads the published files that are missing from the cold tier, and never deletes objects. A file that was added on this
@@ -36,7 +37,7 @@ public final class FileUploader
     private final SegmentStore store;
     private final DirectoryFileStore fileStore;
     private final Config config;
-    private final Consumer<String> log;
+    private final System.Logger log;
     /** For each pending digest, the time of its last failed upload. */
     private final Map<Sha256, Long> failedNs = new HashMap<>();
     /** The digests that were missing from the last listing. */
@@ -72,7 +73,7 @@ public final class FileUploader
         final SegmentStore store,
         final DirectoryFileStore fileStore,
         final Config config,
-        final Consumer<String> log)
+        final System.Logger log)
     {
         this.backup = backup;
         this.store = store;
@@ -147,7 +148,7 @@ public final class FileUploader
         final long lost = !isListed ? 0 : wanted.keySet().stream().filter(backup::isStored).count();
         if (lost > 0)
         {
-            log.accept(store + " has lost " + lost + " published files; uploading them again");
+            log.log(WARNING, store + " has lost " + lost + " published files; uploading them again");
         }
 
         overdue = new HashSet<>(missing);
@@ -224,7 +225,8 @@ public final class FileUploader
                     return;
                 }
 
-                log.accept("object " + name + " in " + store + ", the content of '" + file.name() + "', has a wrong length");
+                log.log(WARNING,
+                    "object " + name + " in " + store + ", the content of '" + file.name() + "', has a wrong length");
             }
         }
 
@@ -257,7 +259,7 @@ public final class FileUploader
 
         if (isFirst)
         {
-            log.accept(text);
+            log.log(WARNING, text);
         }
     }
 

@@ -6,11 +6,12 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Retries calls while an object store is {@link StoreUnavailableException unavailable}. An interrupted download resumes at the
@@ -27,7 +28,7 @@ public final class RetryingStore implements SegmentStore
     private final long timeoutNs;
     private final NanoClock clock;
     private final LongConsumer pause;
-    private final Consumer<String> log;
+    private final System.Logger log;
 
     private interface Call<T>
     {
@@ -50,7 +51,7 @@ public final class RetryingStore implements SegmentStore
         final long timeoutNs,
         final NanoClock clock,
         final LongConsumer pause,
-        final Consumer<String> log)
+        final System.Logger log)
     {
         this.store = store;
         this.initTimeoutNs = initTimeoutNs;
@@ -82,7 +83,7 @@ public final class RetryingStore implements SegmentStore
                 if (elapsedNs >= nextLogNs)
                 {
                     nextLogNs = elapsedNs + LOG_INTERVAL_NS;
-                    log.accept(ex.getMessage() + "; retrying for up to " +
+                    log.log(WARNING, ex.getMessage() + "; retrying for up to " +
                         (TimeUnit.NANOSECONDS.toSeconds(limitNs - elapsedNs - 1) + 1) + " s");
                 }
 

@@ -4,6 +4,7 @@ import io.belay.clock.Hlc;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
+import io.belay.support.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class ColdRetentionTest extends ColdRig
     @Override
     SegmentStore writersStore()
     {
-        return new GuardedStore(store, config.mayDelete(), corrupt, log::add);
+        return new GuardedStore(store, config.mayDelete(), corrupt, Loggers.to(log::add));
     }
 
     @Test
@@ -68,8 +69,8 @@ class ColdRetentionTest extends ColdRig
     void shouldReportRefusedDeleteUntilOneSucceedsUnlessDeletesAreDisabled() throws IOException
     {
         final String name = new ObjectName(ObjectName.Kind.REST, MarketId.of("TICKS"), 1, 2, 1).toString();
-        final GuardedStore archive = new GuardedStore(store, false, corrupt, log::add);
-        final GuardedStore pruned = new GuardedStore(store, true, corrupt, log::add);
+        final GuardedStore archive = new GuardedStore(store, false, corrupt, Loggers.to(log::add));
+        final GuardedStore pruned = new GuardedStore(store, true, corrupt, Loggers.to(log::add));
         store.refuseDeletes();
         archive.delete(name);
         pruned.delete(name);

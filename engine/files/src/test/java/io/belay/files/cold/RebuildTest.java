@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.files.segment.ObjectName;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,7 +33,7 @@ class RebuildTest extends ColdRig
 
     private Rebuild.Rebuilt run(final RebuildPlan plan) throws IOException
     {
-        return new Rebuild(plan, new RebuildDirectory(directory), null, log::add, (count) -> { }).run()
+        return new Rebuild(plan, new RebuildDirectory(directory), null, Loggers.to(log::add), (count) -> { }).run()
             .get(MarketHistoryFixture.MARKET);
     }
 

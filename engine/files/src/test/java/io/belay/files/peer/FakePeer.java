@@ -10,6 +10,7 @@ import java.util.Map;
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderDecoder;
 import io.belay.sbe.files.PullResponseDecoder;
+import io.belay.support.log.Loggers;
 import io.belay.transport.ServerConnection;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -38,7 +39,7 @@ public final class FakePeer
     public FakePeer(final String name)
     {
         peer = new Peer(name, new ServerConnection(requests, answers, ENDPOINT));
-        server = new FileServer(requests, (endpoint) -> sent, this::open, RateLimiter.NONE, errorLog::add);
+        server = new FileServer(requests, (endpoint) -> sent, this::open, RateLimiter.NONE, Loggers.to(errorLog::add));
     }
 
     private ServedContent open(final RequestedContent requestedContent) throws IOException

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.PullKind;
+import io.belay.support.log.Loggers;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +31,7 @@ class FileServerTest
     private final List<String> errorLog = new ArrayList<>();
     private final FileServer server = new FileServer(
         requests, (endpoint) -> requesters.computeIfAbsent(endpoint, (any) -> new Wire()), this::open, RateLimiter.NONE,
-        errorLog::add);
+        Loggers.to(errorLog::add));
     private int openCount;
     private long session;
     private long nowNs;

@@ -20,6 +20,7 @@ import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.support.log.Loggers;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +40,8 @@ class PeerStreamsTest
         try (PeerStreams streams = new PeerStreams(directory, errorLog::add))
         {
             final FileServer server =
-                streams.listen(endpoint, 1408, (wanted) -> PeerStore.serve(cold, wanted), RateLimiter.NONE, errorLog::add);
+                streams.listen(endpoint, 1408, (wanted) -> PeerStore.serve(cold, wanted), RateLimiter.NONE,
+                    Loggers.to(errorLog::add));
             while (!isOver.get())
             {
                 streams.idle(server.serve(System.nanoTime()), IDLE_NS);

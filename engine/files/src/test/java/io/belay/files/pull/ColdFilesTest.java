@@ -21,6 +21,7 @@ import io.belay.files.peer.PeerDownload;
 import io.belay.files.peer.TestBytes;
 import io.belay.files.pull.PublishedFilesBackup.Status;
 import io.belay.files.store.RateLimiter;
+import io.belay.support.log.Loggers;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class ColdFilesTest
         fileStore = new DirectoryFileStore(root.resolve("here"), RateLimiter.NONE);
         fileUploader =
             new FileUploader(backup, store, fileStore,
-            new FileUploader.Config("self", INTERVAL_NS, RateLimiter.NONE, () -> mayWrite), log::add);
+            new FileUploader.Config("self", INTERVAL_NS, RateLimiter.NONE, () -> mayWrite), Loggers.to(log::add));
     }
 
     private void add(final String name, final byte[] bytes, final String origin) throws IOException

@@ -12,6 +12,7 @@ import io.belay.files.peer.FakePeer;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.TestBytes;
 import io.belay.journal.tools.WalEntries;
+import io.belay.support.log.Loggers;
 
 /** The downloader of node "self", its peers alpha, beta and gamma, and a simulated clock. */
 final class PullRig
@@ -35,7 +36,7 @@ final class PullRig
     {
         downloader = new FileDownloader(
             new Manifest(), fileStore, "self", new FileDownloader.Sources(config, () -> peers, fallback), () -> ++lastRequesterId,
-            errorLog::add);
+            Loggers.to(errorLog::add));
     }
 
     static Announcement file(final String name, final byte[] bytes, final String origin)

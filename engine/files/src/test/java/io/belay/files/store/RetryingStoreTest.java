@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 
 class RetryingStoreTest
@@ -28,7 +29,7 @@ class RetryingStoreTest
     private long nowNs;
     private long availableFromNs;
     private final SegmentStore store =
-        new RetryingStore(new FlakyStore(), INIT_NS, TIMEOUT_NS, () -> nowNs, (ns) -> nowNs += ns, log::add);
+        new RetryingStore(new FlakyStore(), INIT_NS, TIMEOUT_NS, () -> nowNs, (ns) -> nowNs += ns, Loggers.to(log::add));
 
     /** Each download breaks after 100 bytes, and ten minutes of outage follow. */
     private final class FlakyStore implements SegmentStore

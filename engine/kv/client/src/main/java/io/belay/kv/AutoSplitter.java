@@ -2,6 +2,7 @@ package io.belay.kv;
 
 import io.belay.kv.wire.HeatConfig;
 import io.belay.support.api.PublicApi;
+import io.belay.support.log.Loggers;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,6 +30,18 @@ public final class AutoSplitter
      * @param log    receives each decision with its reason.
      */
     public AutoSplitter(final BelayStore store, final HeatConfig config, final Consumer<String> log)
+    {
+        this(store, config, Loggers.to(log));
+    }
+
+    /**
+     * Creates a splitter that logs its splits at INFO, and what prevents them at WARNING.
+     *
+     * @param store  a client that only this splitter uses.
+     * @param config the thresholds.
+     * @param log    the logger, which is called on the splitter's thread.
+     */
+    public AutoSplitter(final BelayStore store, final HeatConfig config, final System.Logger log)
     {
         connection = store.connection;
         policy = new SplitPolicy(config, new SplittableStore(connection), log);

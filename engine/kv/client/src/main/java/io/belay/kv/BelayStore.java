@@ -13,6 +13,7 @@ import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.transport.internal.DevLookup;
@@ -929,7 +930,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         long timeoutNs = TimeUnit.SECONDS.toNanos(30);
         long connectTimeoutNs = TimeUnit.SECONDS.toNanos(5);
         Consumer<Answer> answerHandler = (answer) -> { };
-        ErrorHandler errorHandler = (error) -> { };
+        ErrorHandler errorHandler = Loggers.debugHandler(BelayStore.class);
 
         /**
          * Creates a context with default settings.
@@ -1089,7 +1090,8 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         /**
-         * Sets the handler for asynchronous transport errors. By default they are ignored. The handler may run on any thread.
+         * Sets the handler for asynchronous transport errors. By default they are logged at DEBUG. The handler
+         * may run on any thread.
          *
          * @param handler the handler; not null.
          * @return this context.

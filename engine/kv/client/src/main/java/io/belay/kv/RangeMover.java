@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.kv.wire.ShardDuties;
@@ -7,6 +9,7 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.support.api.PublicApi;
+import io.belay.support.log.Loggers;
 
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -36,7 +39,7 @@ public final class RangeMover
     private static final int MESSAGE_LENGTH_MAX = 2000;
 
     private final Connection connection;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private final MovePacer pacer;
     private ShardMap map;
     private long changedNs;
@@ -55,7 +58,7 @@ public final class RangeMover
      */
     public RangeMover(final BelayStore store, final Consumer<String> logger)
     {
-        this(store, DEFAULT_PACE_PERCENT, logger);
+        this(store, DEFAULT_PACE_PERCENT, Loggers.to(logger));
     }
 
     /**
@@ -66,7 +69,7 @@ public final class RangeMover
      * @param logger      receives a message when a move begins or ends.
      * @throws IllegalArgumentException if the pace is out of range.
      */
-    public RangeMover(final BelayStore store, final int pacePercent, final Consumer<String> logger)
+    public RangeMover(final BelayStore store, final int pacePercent, final System.Logger logger)
     {
         pacer = new MovePacer(pacePercent);
         connection = store.connection;
@@ -141,7 +144,7 @@ public final class RangeMover
         final long id = map.version() + 1;
         final int attempts = map.operation.progress().attempts() + 1;
         writeProgress(id, attempts, 0);
-        logger.accept("moving " + move);
+        logger.log(INFO, "moving " + move);
         final RangeTransfer transfer = new RangeTransfer(connection, move, id, pacer, (copiedKeys) ->
         {
             if (connection.nanoTime() - changedNs >= PROGRESS_NS)
@@ -185,7 +188,7 @@ public final class RangeMover
     {
         final RangeMove move = map.pendingMoves().get(0);
         write(map.afterMove());
-        logger.accept("has moved " + move);
+        logger.log(INFO, "has moved " + move);
     }
 
     private void cancel(final Result result, final String reason)
@@ -199,7 +202,7 @@ public final class RangeMover
         write(map.afterOperation(result, message.substring(0, Math.min(message.length(), MESSAGE_LENGTH_MAX))));
         if (Result.DONE != result)
         {
-            logger.accept(message);
+            logger.log(WARNING, message);
         }
     }
 

@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /** Decides when and where to split a shard automatically, and logs why. It reads no clock, and splits one shard at a time. */
 final class SplitPolicy
@@ -16,7 +18,7 @@ final class SplitPolicy
 
     private final HeatConfig config;
     private final Store store;
-    private final Consumer<String> log;
+    private final System.Logger log;
     /** The obstacle that was last logged for each shard. */
     private final Map<String, String> obstacles = new HashMap<>();
     /** When each shard was last scanned. */
@@ -50,7 +52,7 @@ final class SplitPolicy
         String split(ShardMap map, byte[] key);
     }
 
-    SplitPolicy(final HeatConfig config, final Store store, final Consumer<String> log)
+    SplitPolicy(final HeatConfig config, final Store store, final System.Logger log)
     {
         this.config = config;
         this.store = store;
@@ -165,7 +167,7 @@ final class SplitPolicy
     {
         if (!obstacle.equals(obstacles.put(shard, obstacle)))
         {
-            log.accept("shard '" + shard + "' " + condition + ", but is not split automatically, because " + obstacle);
+            log.log(WARNING, "shard '" + shard + "' " + condition + ", but is not split automatically, because " + obstacle);
         }
 
         return false;
@@ -173,15 +175,15 @@ final class SplitPolicy
 
     private void split(final ShardMap map, final String shard, final byte[] key, final String condition)
     {
-        log.accept("splitting shard '" + shard + "' automatically, because it " + condition);
+        log.log(INFO, "splitting shard '" + shard + "' automatically, because it " + condition);
         try
         {
             final String destination = store.split(map, key);
-            log.accept("shard '" + shard + "' was split automatically, and the new shard is '" + destination + "'");
+            log.log(INFO, "shard '" + shard + "' was split automatically, and the new shard is '" + destination + "'");
         }
         catch (final StoreException | IllegalArgumentException ex)
         {
-            log.accept("the automatic split of shard '" + shard + "' has not completed, and is reconsidered after the " +
+            log.log(WARNING, "the automatic split of shard '" + shard + "' has not completed, and is reconsidered after the " +
                 "cool-down: " + ex.getMessage());
         }
     }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.wire.HeatConfig;
 import io.belay.kv.wire.HeatPoint;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ class SplitPolicyTest implements SplitPolicy.Store
     private final List<String> splitKeys = new ArrayList<>();
     /** A shard is hot at 6,000 operations per minute. */
     private final SplitPolicy policy =
-        new SplitPolicy(new HeatConfig(true, 100, 3, 70, COOLDOWN_MINUTES * MINUTE_NS), this, logged::add);
+        new SplitPolicy(new HeatConfig(true, 100, 3, 70, COOLDOWN_MINUTES * MINUTE_NS), this, Loggers.to(logged::add));
     private ShardMap map = ShardMap.original(FIRST);
     private IntFunction<List<HeatPoint>> loadByMinute = (index) -> List.of();
     private List<HeatPoint> sizes = List.of();

@@ -5,13 +5,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 import io.belay.fanout.ObservedReader;
 import io.belay.journal.OutputFile;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Decides whether the journal may store batches, which <i>old readers</i> (local readers of earlier versions) cannot read.
@@ -38,7 +40,7 @@ public final class BatchGate implements Agent
     private final Path driverDirectory;
     private final IntSupplier oldSignals;
     private final NanoClock clock;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final long readyNs;
     private long checkedNs;
     private long holdNs;
@@ -61,7 +63,7 @@ public final class BatchGate implements Agent
         final IntSupplier oldSignals,
         final boolean skipsWait,
         final NanoClock clock,
-        final Consumer<String> log)
+        final System.Logger log)
     {
         this.driverDirectory = driverDirectory;
         this.oldSignals = oldSignals;
@@ -119,7 +121,7 @@ public final class BatchGate implements Agent
             if (BatchStorage.CHECK_FAILED != state && !Thread.currentThread().isInterrupted())
             {
                 state = BatchStorage.CHECK_FAILED;
-                log.accept("stored batches off: the node must be able to read the readers' files in " + driverDirectory +
+                log.log(WARNING, "stored batches off: the node must be able to read the readers' files in " + driverDirectory +
                     " and to write " + holdFile + ": " + ex);
             }
         }
@@ -174,11 +176,11 @@ public final class BatchGate implements Agent
     {
         if (next != state && BatchStorage.OLD_READER == next)
         {
-            log.accept(next.line() + lastReader + ". To allow them sooner, upgrade all local readers and delete " + holdFile);
+            log.log(INFO, next.line() + lastReader + ". To allow them sooner, upgrade all local readers and delete " + holdFile);
         }
         else if (next != state && BatchStorage.STARTING != state)
         {
-            log.accept(next.line());
+            log.log(INFO, next.line());
         }
 
         state = next;

@@ -1,10 +1,11 @@
 package io.belay.node.runtime;
 
-import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.driver.BelayDriver;
 import io.belay.support.thread.Daemons;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Logs a message if the media driver does not respond promptly at startup. The node would otherwise print nothing until it
@@ -17,18 +18,18 @@ public final class DriverWaitLogger implements AutoCloseable
     private static final long RESPONSE_TIMEOUT_MS = 8_000;
 
     private final String directory;
-    private final PrintStream err;
+    private final System.Logger log;
     private final Thread thread = Daemons.create("belay-driver-wait", this::run);
 
-    private DriverWaitLogger(final String directory, final PrintStream err)
+    private DriverWaitLogger(final String directory, final System.Logger log)
     {
         this.directory = directory;
-        this.err = err;
+        this.log = log;
     }
 
-    public static DriverWaitLogger begin(final String directory, final PrintStream err)
+    public static DriverWaitLogger begin(final String directory, final System.Logger log)
     {
-        final DriverWaitLogger wait = new DriverWaitLogger(directory, err);
+        final DriverWaitLogger wait = new DriverWaitLogger(directory, log);
         wait.thread.start();
 
         return wait;
@@ -43,9 +44,9 @@ public final class DriverWaitLogger implements AutoCloseable
             isAlive = BelayDriver.isAliveIn(directory);
         }
 
-        err.println("belay: " + (isAlive ? "the media driver in " + directory + " is running, but has not responded yet" :
+        log.log(WARNING, isAlive ? "the media driver in " + directory + " is running, but has not responded yet" :
             "waiting for the media driver in " + directory +
-            "; if none is running, start one with 'belay driver --dir " + directory + "'"));
+            "; if none is running, start one with 'belay driver --dir " + directory + "'");
     }
 
     /** Cancels the message, because the driver has responded or the node has stopped waiting. */

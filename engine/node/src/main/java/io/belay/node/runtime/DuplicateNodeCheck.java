@@ -1,6 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -17,6 +16,8 @@ import io.belay.transport.DriverClients;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.status.CountersReader;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Detects another node on the same media driver that has this node's id or name. Two such nodes would receive each other's
@@ -40,7 +41,7 @@ public final class DuplicateNodeCheck
     private final NodeConfig.NodeAddress self;
     private final long instance;
     private final long waitNs;
-    private final PrintStream err;
+    private final System.Logger log;
     private final Runnable heartbeat;
     private final IdleStrategy idleStrategy = new SleepingMillisIdleStrategy(POLL_INTERVAL_MS);
 
@@ -53,14 +54,14 @@ public final class DuplicateNodeCheck
         final Aeron aeron,
         final NodeConfig.NodeAddress self,
         final long instance,
-        final PrintStream err,
+        final System.Logger log,
         final Runnable heartbeat)
     {
         counters = aeron.countersReader();
         clients = new DriverClients(aeron);
         this.self = self;
         this.instance = instance;
-        this.err = err;
+        this.log = log;
         this.heartbeat = heartbeat;
         waitNs = aeron.context().interServiceTimeoutNs() + GRACE_NS;
     }
@@ -84,7 +85,7 @@ public final class DuplicateNodeCheck
             if (!earlier.isEmpty() && !isLogged && waitedNs > LOG_AFTER_NS)
             {
                 isLogged = true;
-                err.println("belay: " + earlier.values().iterator().next().description +
+                log.log(WARNING, earlier.values().iterator().next().description +
                     " is registered with this media driver but unresponsive: waiting for the driver to time it out");
             }
 

@@ -1,6 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,6 +17,8 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableBoolean;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The media driver that carries a node's links to other nodes: a {@link PrivateDriver} if possible, and otherwise the driver that
@@ -51,9 +52,9 @@ public final class LinkDriver implements AutoCloseable
         final NodeDriver shared,
         final AeronStreams sharedStreams,
         final NodeFailureHandler failures,
-        final PrintStream err)
+        final System.Logger log)
     {
-        final BelayDriver driver = launch(config, shared.directory(), err);
+        final BelayDriver driver = launch(config, shared.directory(), log);
         if (null == driver)
         {
             return new LinkDriver(null, shared.invokedDriver(), sharedStreams);
@@ -61,7 +62,7 @@ public final class LinkDriver implements AutoCloseable
 
         try
         {
-            NodeDriver.prepareEncryption(driver, err);
+            NodeDriver.prepareEncryption(driver, log);
             awaitPortRelease(sharedStreams, config.self().endpoint());
             final Aeron.Context context = shared.context(driver.aeronDirectoryName()).idleSleepDurationNs(CONDUCTOR_SLEEP_NS);
             final AeronStreams streams = AeronStreams.connect(context, failures::onAeronError, failures);
@@ -76,7 +77,7 @@ public final class LinkDriver implements AutoCloseable
         }
     }
 
-    private static BelayDriver launch(final NodeConfig config, final String directory, final PrintStream err)
+    private static BelayDriver launch(final NodeConfig config, final String directory, final System.Logger log)
     {
         if (!config.driverPrivate() || config.driverEmbedded() || NodeConfig.Threading.SHARED != config.threading())
         {
@@ -89,7 +90,7 @@ public final class LinkDriver implements AutoCloseable
         }
         catch (final DriverRefusedException ex)
         {
-            err.println("belay: WARNING links to other nodes use the media driver in " + directory + ", which is slower than " +
+            log.log(WARNING, "WARNING links to other nodes use the media driver in " + directory + ", which is slower than " +
                 "a private driver: " + ex.getMessage() + ". To accept this, set belay.driver.private=false");
             return null;
         }

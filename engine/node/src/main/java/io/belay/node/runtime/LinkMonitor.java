@@ -1,6 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.PrintStream;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
@@ -21,6 +20,8 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.config.Endpoint;
 import io.belay.node.status.LinkStatus;
 import io.belay.replication.log.ClearableErrorHandler;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Monitors the encryption of a node's links. Checks the media driver's state against the node's configuration, publishes that
@@ -97,24 +98,24 @@ public final class LinkMonitor implements RefusalMonitor.Listener
     }
 
     /** Logs the startup warnings about encryption. */
-    public void warn(final PrintStream err)
+    public void warn(final System.Logger log)
     {
         if (null != config.secretFile() && !counters.hasSecretFile())
         {
-            err.println("belay: WARNING " + LinkConfig.FILE_KEY + " is set, but " + driver + " was started without it, and " +
+            log.log(WARNING, "WARNING " + LinkConfig.FILE_KEY + " is set, but " + driver + " was started without it, and " +
                 "does not encrypt: restart the driver with this configuration");
         }
         else if (LinkConfig.Mode.SEALED == config.mode() && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
         {
-            err.println("belay: WARNING " + SecretFile.PLAINTEXT_ACCEPTED_WARNING);
+            log.log(WARNING, "WARNING " + SecretFile.PLAINTEXT_ACCEPTED_WARNING);
         }
         else if (LinkStatus.Network.OPEN == network && 0 != counters.get(LinkCounters.Kind.TAKES_PLAIN))
         {
-            err.println("belay: WARNING " + unencryptedLinksWarning(counters.hasSecretFile()));
+            log.log(WARNING, "WARNING " + unencryptedLinksWarning(counters.hasSecretFile()));
         }
 
         secretFileWarnings().stream().filter((warning) -> !SecretFile.PLAINTEXT_ACCEPTED_WARNING.equals(warning))
-            .forEach((warning) -> err.println("belay: WARNING " + warning));
+            .forEach((warning) -> log.log(WARNING, "WARNING " + warning));
     }
 
     private List<String> secretFileWarnings()

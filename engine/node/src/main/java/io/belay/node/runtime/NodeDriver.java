@@ -1,6 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +17,15 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.ScopedSystemProperties;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * The media driver that a node uses, which is either external or embedded in the node's process.
@@ -47,7 +50,7 @@ public final class NodeDriver implements AutoCloseable
     }
 
     /** Returns the configured driver, and launches it if it is embedded. */
-    public static NodeDriver of(final NodeConfig config, final PrintStream err)
+    public static NodeDriver of(final NodeConfig config, final System.Logger log)
     {
         if (!config.driverEmbedded())
         {
@@ -56,18 +59,18 @@ public final class NodeDriver implements AutoCloseable
 
         final BelayDriver driver = NodeConfig.Threading.SHARED == config.threading() ?
             BelayDriver.launchToLend(embeddedConfig(config)) : BelayDriver.launch(embeddedConfig(config));
-        driver.warnings().forEach((finding) -> err.println("belay: " + finding));
-        prepareEncryption(driver, err);
+        driver.warnings().forEach((finding) -> log.log(WARNING, finding.toString()));
+        prepareEncryption(driver, log);
 
         return new NodeDriver(config, driver, driver.aeronDirectoryName());
     }
 
-    static void prepareEncryption(final BelayDriver driver, final PrintStream err)
+    static void prepareEncryption(final BelayDriver driver, final System.Logger log)
     {
         if (null != driver.link())
         {
             // The node reports rejected datagrams itself.
-            driver.link().reportTo((change) -> err.println("belay: " + change), (refusals) -> {});
+            driver.link().logTo(log, Loggers.to((refusal) -> log.log(DEBUG, refusal)));
             driver.link().warmUp();
         }
     }

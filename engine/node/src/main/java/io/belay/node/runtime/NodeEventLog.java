@@ -1,7 +1,6 @@
 package io.belay.node.runtime;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +21,8 @@ import io.belay.replication.log.Caller;
 import io.belay.replication.log.CommandAuthoriser;
 import io.belay.sbe.client.CommandCode;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Accepts a node's events from any thread, and writes them to the event log on a thread that may block on the disk. */
 public final class NodeEventLog
 {
@@ -32,7 +33,7 @@ public final class NodeEventLog
 
     private final String node;
     private final EventFile file;
-    private final PrintStream err;
+    private final System.Logger log;
     private final Queue<Event> queue = new ConcurrentLinkedQueue<>();
     private final List<Event> pending = new ArrayList<>();
     private final long startNs = System.nanoTime();
@@ -42,11 +43,11 @@ public final class NodeEventLog
     private volatile String failure;
     private volatile String writeError;
 
-    public NodeEventLog(final NodeConfig config, final PrintStream err)
+    public NodeEventLog(final NodeConfig config, final System.Logger log)
     {
         node = config.self().name();
         file = new EventFile(config.directory());
-        this.err = err;
+        this.log = log;
     }
 
     /**
@@ -144,7 +145,7 @@ public final class NodeEventLog
         {
             if (!written.await(SYNC_TIMEOUT_MS, TimeUnit.MILLISECONDS))
             {
-                err.println("belay: WARNING an operator command starts before it is logged, because " + EventFile.NAME +
+                log.log(WARNING, "WARNING an operator command starts before it is logged, because " + EventFile.NAME +
                     " was not fsynced within " + SYNC_TIMEOUT_MS + " ms; check the node's disk");
             }
         }
@@ -239,7 +240,7 @@ public final class NodeEventLog
             if (null == writeError)
             {
                 writeError = "the event log cannot be written, so events are buffered in memory: " + ex.getMessage();
-                err.println("belay: WARNING " + writeError);
+                log.log(WARNING, "WARNING " + writeError);
             }
         }
     }

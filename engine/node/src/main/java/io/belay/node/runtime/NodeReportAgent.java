@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 import io.belay.coordination.server.StatusServer;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;
@@ -48,7 +49,7 @@ final class NodeReportAgent implements Agent
             requests,
             (endpoint) ->
                 streams.outboundSoon(Channels.udp(endpoint, DatagramSize.forClientLink(endpoint), TERM_BYTES),
-                    NodeReport.RESPONSE_STREAM_ID, (error) -> { }),
+                    NodeReport.RESPONSE_STREAM_ID, Loggers.debugHandler(NodeReportAgent.class)),
             secrets,
             (target, requestedNs) -> new StatusServer.Status(report.applyAsInt(target), true, name),
             SystemNanoClock.INSTANCE);

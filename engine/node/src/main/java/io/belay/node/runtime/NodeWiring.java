@@ -337,7 +337,7 @@ public final class NodeWiring implements AutoCloseable
         {
             file.publish(problems);
             gauges.tasks(problems, journal.heldBytes(1));
-        }, errors::note);
+        }, errors.logger());
         tasks.watch("preallocation", journal.housekeeping()::preallocationError);
         tasks.watch(new SealingProbe(journal, config.journal()));
         tasks.watch(new RetentionProbe(
@@ -345,7 +345,7 @@ public final class NodeWiring implements AutoCloseable
         tasks.watch("snapshot-replication", replication.snapshots()::replicationError);
         tasks.watch(missingSnapshots);
         tasks.watch("event-log", eventLog::writeError);
-        paths = new PathMonitor(config, links, replication.owner(), errors::note, gauges, nanoClock);
+        paths = new PathMonitor(config, links, replication.owner(), errors.logger(), gauges, nanoClock);
         tasks.watch("path-mtu", paths::problem);
     }
 
@@ -589,7 +589,7 @@ public final class NodeWiring implements AutoCloseable
             readerRetention = new ReaderRetentionAgent(
                 Path.of(directory), new ReaderRetentionFile(directory, config.self().id(), instance),
                 Set.copyOf(marketGauges.keySet()), (marketId) -> replication.watermarks(marketId).committedPosition() > 0,
-                journal, config, nanoClock, errors::note);
+                journal, config, nanoClock, errors.logger());
             agents.add(readerRetention);
         }
 
@@ -615,7 +615,7 @@ public final class NodeWiring implements AutoCloseable
         }
 
         final BatchGate gate = new BatchGate(config.directory(), Path.of(aeronStreams.aeron().context().aeronDirectoryName()),
-            live::oldReaderSignals, 0 == journal.appendedSequence() || barrier.isRejecting(), nanoClock, errors::note);
+            live::oldReaderSignals, 0 == journal.appendedSequence() || barrier.isRejecting(), nanoClock, errors.logger());
         readerAgents.add(gate);
         final BooleanSupplier isGateOpen = () -> BatchStorage.ALLOWED == gate.state();
         journal.guardBatchFormat(() -> barrier.request(isGateOpen));

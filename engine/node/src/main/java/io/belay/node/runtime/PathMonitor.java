@@ -3,7 +3,6 @@ package io.belay.node.runtime;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.aeron.Aeron;
@@ -17,6 +16,8 @@ import io.belay.transport.internal.PathProbe;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Tests whether the paths to the other nodes carry this node's full datagrams. Heartbeats are small, so a path that drops only
@@ -34,7 +35,7 @@ final class PathMonitor implements Agent
     private final Aeron aeron;
     private final int datagramBytes;
     private final OwnerAgent owner;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final NodeGauges gauges;
     private final NanoClock clock;
     private final Peer[] peers;
@@ -63,7 +64,7 @@ final class PathMonitor implements Agent
         final NodeConfig config,
         final LinkDriver driver,
         final OwnerAgent owner,
-        final Consumer<String> log,
+        final System.Logger log,
         final NodeGauges gauges,
         final NanoClock clock)
     {
@@ -156,7 +157,7 @@ final class PathMonitor implements Agent
             peer.fragmentsBefore >= 0 && IpFragments.sentCount(ROOT) - peer.fragmentsBefore >= peer.probe.datagramCount();
         if (peer.isFragmenting && !wasFragmenting)
         {
-            log.accept("WARNING this machine sent IP fragments while it tested the path to node " + peer.node.name() +
+            log.log(WARNING, "WARNING this machine sent IP fragments while it tested the path to node " + peer.node.name() +
                 " with datagrams of " + datagramBytes + " bytes. With fragments, a little packet loss can stop appends for " +
                 "many seconds: lower belay.wal.mtu, and check it with 'belay doctor'");
         }

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Prevents retention from deleting journal files that named readers still need, up to {@code belay.readers.keep.bytes}. Reads the
@@ -43,7 +44,7 @@ final class ReaderRetentionAgent implements Agent
     private final ChronicleJournal journal;
     private final EntryHolder holder;
     private final NanoClock clock;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final long startNs;
     private Set<String> unreadable = Set.of();
     private long checkedNs;
@@ -69,7 +70,7 @@ final class ReaderRetentionAgent implements Agent
         final ChronicleJournal journal,
         final NodeConfig config,
         final NanoClock clock,
-        final Consumer<String> log)
+        final System.Logger log)
     {
         this.driverDirectory = driverDirectory;
         this.retentionFile = retentionFile;
@@ -157,7 +158,7 @@ final class ReaderRetentionAgent implements Agent
         {
             if (reader.isUnreadable() && names.add(reader.name()) && !unreadable.contains(reader.name()))
             {
-                log.accept("keeping all files up to belay.readers.keep.bytes for reader '" +
+                log.log(WARNING, "keeping all files up to belay.readers.keep.bytes for reader '" +
                     URLEncoder.encode(reader.name(), StandardCharsets.UTF_8) + "', because " + reader.error());
             }
         }

@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Polls a node's background tasks, and publishes why any of them makes no progress. It has its own thread, so that it also
  * reports a task that hangs. Tasks are added before that thread starts; their probes must be thread-safe and must not block.
@@ -26,7 +29,7 @@ final class TaskMonitor implements Agent
 
     private final NanoClock clock;
     private final Consumer<List<TaskProblem>> publisher;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final List<Task> tasks = new ArrayList<>();
     private volatile List<TaskProblem> problems = List.of();
 
@@ -49,7 +52,7 @@ final class TaskMonitor implements Agent
         }
     }
 
-    TaskMonitor(final NanoClock clock, final Consumer<List<TaskProblem>> publisher, final Consumer<String> log)
+    TaskMonitor(final NanoClock clock, final Consumer<List<TaskProblem>> publisher, final System.Logger log)
     {
         this.clock = clock;
         this.publisher = publisher;
@@ -133,7 +136,8 @@ final class TaskMonitor implements Agent
     {
         if ((null == blocked) != (null == task.logged))
         {
-            log.accept(null == blocked ? "task " + task.logged.task() + " is no longer blocked" : blocked.message());
+            log.log(null == blocked ? INFO : WARNING,
+                null == blocked ? "task " + task.logged.task() + " is no longer blocked" : blocked.message());
             task.logged = blocked;
         }
     }

@@ -8,12 +8,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.Notice;
 import io.belay.support.api.PublicApi;
+import io.belay.support.log.Loggers;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
- * Records a node's distinct errors in a log that other processes can read, and prints each to standard error. An error is printed
+ * Records a node's distinct errors in a log that other processes can read, and passes each to a logger. An error is printed
  * only once, until its condition ends or a few hundred other errors have been printed.
  */
 @PublicApi
@@ -23,17 +28,28 @@ public final class NodeErrors implements ClearableErrorHandler
 
     private final AtomicBuffer buffer;
     private final EpochClock clock;
-    private final PrintStream out;
+    private final System.Logger logger;
     private final Set<String> printed = new HashSet<>();
     private final AtomicLong count = new AtomicLong();
     private DistinctErrorLog log;
 
     public NodeErrors(final AtomicBuffer buffer, final EpochClock clock, final PrintStream out)
     {
+        this(buffer, clock, Loggers.printingTo(out));
+    }
+
+    public NodeErrors(final AtomicBuffer buffer, final EpochClock clock, final System.Logger logger)
+    {
         this.buffer = buffer;
         this.clock = clock;
         log = new DistinctErrorLog(buffer, clock);
-        this.out = out;
+        this.logger = logger;
+    }
+
+    /** Returns the logger, for messages that are not recorded as errors. */
+    public System.Logger logger()
+    {
+        return logger;
     }
 
     @Override
@@ -50,7 +66,7 @@ public final class NodeErrors implements ClearableErrorHandler
 
             if (printed.add(text))
             {
-                out.println("belay: " + text);
+                logger.log(error instanceof Notice ? WARNING : ERROR, text);
             }
         }
 
@@ -76,14 +92,14 @@ public final class NodeErrors implements ClearableErrorHandler
         synchronized (printed)
         {
             printed.remove(error.getMessage());
-            out.println("belay: " + text);
+            logger.log(INFO, text);
         }
     }
 
     /** Logs a change of state that is not an error. */
     public void note(final String text)
     {
-        out.println("belay: " + text);
+        logger.log(INFO, text);
     }
 
     public long count()

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +39,8 @@ class BatchGateTest
     private BatchStorage start(final boolean isNew)
     {
         signals = 0;
-        gate = new BatchGate(directory, driver, () -> signals, isNew, () -> nowNs, new PrintStream(log, true, UTF_8)::println);
+        gate = new BatchGate(directory, driver, () -> signals, isNew, () -> nowNs,
+            Loggers.to(new PrintStream(log, true, UTF_8)::println));
 
         return after(Duration.ZERO);
     }

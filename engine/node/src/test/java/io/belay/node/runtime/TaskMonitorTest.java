@@ -3,6 +3,7 @@ package io.belay.node.runtime;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.node.internal.TaskProblem;
+import io.belay.support.log.Loggers;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,7 +32,7 @@ class TaskMonitorTest
     private final List<String> log = new ArrayList<>();
     private long nowNs;
     private long freeBytes = Long.MAX_VALUE;
-    private final TaskMonitor monitor = new TaskMonitor(() -> nowNs, (problems) -> { }, log::add);
+    private final TaskMonitor monitor = new TaskMonitor(() -> nowNs, (problems) -> { }, Loggers.to(log::add));
     private ChronicleJournal journal;
 
     @TempDir

@@ -1,5 +1,7 @@
 package io.belay.redis.access;
 
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,7 +14,6 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -69,7 +70,7 @@ public final class WatchedFiles<T> implements Supplier<T>
     }
 
     /** Reads the files again, and logs each change once. The previous value stays in use if the new content is invalid. */
-    public void reload(final Consumer<String> log)
+    public void reload(final System.Logger log)
     {
         try
         {
@@ -78,7 +79,7 @@ public final class WatchedFiles<T> implements Supplier<T>
             {
                 value = parse(current);
                 contents = current;
-                log.accept("reloaded " + files.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+                log.log(INFO, "reloaded " + files.stream().map(Path::toString).collect(Collectors.joining(" and ")));
             }
 
             lastProblem = "";
@@ -88,7 +89,7 @@ public final class WatchedFiles<T> implements Supplier<T>
             if (!lastProblem.equals(ex.getMessage()))
             {
                 lastProblem = ex.getMessage();
-                log.accept("WARNING the previous content stays in use: " + lastProblem);
+                log.log(WARNING, "WARNING the previous content stays in use: " + lastProblem);
             }
         }
     }

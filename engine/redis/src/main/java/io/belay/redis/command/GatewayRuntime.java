@@ -1,17 +1,21 @@
 package io.belay.redis.command;
 
+import io.belay.support.log.Loggers;
 import io.belay.support.text.TerminalText;
 import io.belay.support.thread.Daemons;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /** What the threads of a gateway share: their life cycle, the timeout, the statistics and the log. Thread-safe. */
 public final class GatewayRuntime implements AutoCloseable
@@ -23,15 +27,16 @@ public final class GatewayRuntime implements AutoCloseable
     private static final long JOIN_MS = 5_000;
 
     private final long timeoutNs;
-    private final Consumer<String> log;
+    private final System.Logger log;
     private final AtomicLongArray statistics = new AtomicLongArray(RedisStatistic.values().length);
     private final AtomicLong undeliveredBytes = new AtomicLong();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
     private final Map<String, Long> loggedNsByTopic = new HashMap<>();
+    private final Map<String, Long> suppressedByTopic = new ConcurrentHashMap<>();
     private volatile boolean isRunning = true;
 
-    public GatewayRuntime(final long timeoutNs, final Consumer<String> log)
+    public GatewayRuntime(final long timeoutNs, final System.Logger log)
     {
         this.timeoutNs = timeoutNs;
         this.log = log;
@@ -102,9 +107,9 @@ public final class GatewayRuntime implements AutoCloseable
         }
     }
 
-    public void log(final String line)
+    public System.Logger logger()
     {
-        log.accept(line);
+        return log;
     }
 
     /** Logs at most one warning of a topic in 10 s, so that clients cannot flood the log. The topic must be a constant. */
@@ -113,15 +118,31 @@ public final class GatewayRuntime implements AutoCloseable
         final long nowNs = System.nanoTime();
         synchronized (loggedNsByTopic)
         {
-            if (!isRunning || nowNs - loggedNsByTopic.getOrDefault(topic, nowNs - LOG_INTERVAL_NS) < LOG_INTERVAL_NS)
+            if (!isRunning)
             {
+                return;
+            }
+
+            if (nowNs - loggedNsByTopic.getOrDefault(topic, nowNs - LOG_INTERVAL_NS) < LOG_INTERVAL_NS)
+            {
+                suppressedByTopic.merge(topic, 1L, Long::sum);
                 return;
             }
 
             loggedNsByTopic.put(topic, nowNs);
         }
 
-        log.accept("WARNING " + topic + ": " + TerminalText.of(detail));
+        reportSuppressed(topic);
+        log.log(WARNING, "WARNING " + topic + ": " + TerminalText.of(detail));
+    }
+
+    private void reportSuppressed(final String topic)
+    {
+        final Long count = suppressedByTopic.remove(topic);
+        if (null != count)
+        {
+            log.log(WARNING, Loggers.withSuppressedCount("WARNING " + topic, count));
+        }
     }
 
     /** Logs a line if a warning of the topic has been logged since the last call. */
@@ -135,7 +156,8 @@ public final class GatewayRuntime implements AutoCloseable
             }
         }
 
-        log.accept(line);
+        reportSuppressed(topic);
+        log.log(INFO, line);
     }
 
     /** Stops all threads, and waits a few seconds for each. */
@@ -145,6 +167,7 @@ public final class GatewayRuntime implements AutoCloseable
         isRunning = false;
         threads.forEach(Thread::interrupt);
         threads.forEach(GatewayRuntime::join);
+        suppressedByTopic.keySet().forEach(this::reportSuppressed);
     }
 
     /** Waits a few seconds for a thread to end. */

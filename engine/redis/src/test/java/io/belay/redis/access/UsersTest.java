@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,13 +84,13 @@ class UsersTest
         final WatchedFiles<Users> watched = watch(write("anna read-only a", "rw-------"));
         final List<String> log = new ArrayList<>();
         write("", "rw-------");
-        watched.reload(log::add);
-        watched.reload(log::add);
+        watched.reload(Loggers.to(log::add));
+        watched.reload(Loggers.to(log::add));
         assertTrue(watched.get().hasName("anna"));
 
         write("ben read-only b", "rw-r-----");
-        watched.reload(log::add);
-        watched.reload(log::add);
+        watched.reload(Loggers.to(log::add));
+        watched.reload(Loggers.to(log::add));
         assertFalse(watched.get().hasName("anna"));
         assertEquals(List.of("WARNING ", "reloaded"), log.stream().map((line) -> line.substring(0, 8)).toList());
     }

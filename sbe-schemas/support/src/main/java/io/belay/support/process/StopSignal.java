@@ -1,5 +1,6 @@
 package io.belay.support.process;
 
+import io.belay.support.log.Loggers;
 import io.belay.support.thread.Interrupts;
 
 import java.util.concurrent.CountDownLatch;
@@ -39,6 +40,7 @@ public final class StopSignal implements AutoCloseable
         isProcessExiting = true;
         raise();
         isClosedWithin(GRACE_PERIOD_MS);
+        Loggers.flush();
     }
 
     /** Wakes a thread in {@link #await}. Thread-safe. */

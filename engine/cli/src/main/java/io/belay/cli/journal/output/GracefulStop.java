@@ -1,5 +1,6 @@
 package io.belay.cli.journal.output;
 
+import io.belay.support.log.Loggers;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Interrupts;
 
@@ -38,6 +39,7 @@ public final class GracefulStop implements AutoCloseable
         isSignalled = true;
         LockSupport.unpark(worker);
         Interrupts.await(() -> done.await(timeoutMs, TimeUnit.MILLISECONDS)); // The output may be blocked forever.
+        Loggers.flush();
     }
 
     /** Returns whether the worker should stop, because of a signal or because its thread was interrupted. */

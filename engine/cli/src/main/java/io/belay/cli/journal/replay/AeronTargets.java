@@ -10,6 +10,7 @@ import io.belay.journal.tools.ReplayOrder;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.ReplayTargetProvider;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;
@@ -85,7 +86,8 @@ public final class AeronTargets implements ReplayTargetProvider
 
         try
         {
-            return AeronStreams.connect(context, (ex) -> {}, (cause) -> {});
+            return AeronStreams.connect(context, Loggers.debugHandler(AeronTargets.class),
+                Loggers.debugHandler(AeronTargets.class)::onError);
         }
         catch (final AeronException ex)
         {

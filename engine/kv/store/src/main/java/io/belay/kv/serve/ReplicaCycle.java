@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import static java.lang.System.Logger.Level.ERROR;
+
 /**
  * The duty cycle of a store replica: it reads the log, applies commands, responds to clients and commits. It reads no clock,
  * never sleeps and does not use Aeron, so the simulator runs it unchanged. Not thread-safe.
@@ -147,7 +149,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         /** Returns why the last snapshot was not stored, or an empty string. */
         String snapshotProblem();
 
-        void log(String text);
+        System.Logger logger();
     }
 
     public ReplicaCycle(
@@ -167,7 +169,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         storeMaintenance = new StoreMaintenance(config, store, applier, log, identity.session(), startNs);
         server = new StoreServer(store, storeMaintenance, heat, host, this, startNs);
         committedTxid = store.state().txid();
-        health = new StoreHealth(config, store.state(), storeMaintenance.time(), host::log);
+        health = new StoreHealth(config, store.state(), storeMaintenance.time(), host.logger());
         announcedFormat = store.state().format();
         committedFormat = announcedFormat;
         follower = new LogFollower(() -> host.openReader(store.state().readPosition()), startNs);
@@ -351,7 +353,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             final String problem = "has stopped after txid " + store.state().txid() + ", because " + ex.getMessage();
             if (!problem.equals(readerProblem))
             {
-                host.log(problem);
+                host.logger().log(ERROR, problem);
             }
 
             readerProblem = problem;

@@ -11,6 +11,7 @@ import io.belay.kv.state.UnusableLogException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.ShardDuties;
 import io.belay.support.lock.LivenessLocks;
+import io.belay.support.log.Loggers;
 import io.belay.transport.TransportException;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
@@ -23,8 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Opens the replica of one shard and lets a {@link ReplicaThread} run it. Everything that blocks for long happens on the runner's
@@ -54,7 +58,7 @@ final class ShardRunner
     volatile ShardDuties duties = ShardDuties.NONE;
     private final ReplicaThreads threads;
     private final StoreReplicaDirectory directory;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private volatile boolean isStopRequested;
     private volatile Throwable failure;
     private String lastProblem = "";
@@ -87,16 +91,17 @@ final class ShardRunner
         final SharedDriver driver,
         final ReplicaThreads threads,
         final Executor executor,
-        final Consumer<String> logger)
+        final System.Logger logger)
     {
         this.process = process;
         this.config = config;
         this.driver = driver;
         this.threads = threads;
         this.executor = executor;
-        this.logger = logger;
-        directory = new StoreReplicaDirectory(process, config, executor, this::log);
-        storeSnapshotter = new StoreSnapshotter(process, config, directory, executor, this::log);
+        this.logger = Loggers.prefixed(
+            "store " + config.name() + (config.isFirstShard() ? "" : ", shard " + config.market()) + ": ", logger);
+        directory = new StoreReplicaDirectory(process, config, executor, this.logger);
+        storeSnapshotter = new StoreSnapshotter(process, config, directory, executor, this.logger);
     }
 
     void run()
@@ -250,7 +255,7 @@ final class ShardRunner
     private void awaitRetry(final long delayNs)
     {
         final String problem = "has failed: " + describe(failure);
-        log(problem + ". Trying again in " + TimeUnit.NANOSECONDS.toSeconds(delayNs) + " s");
+        logger.log(ERROR, problem + ". Trying again in " + TimeUnit.NANOSECONDS.toSeconds(delayNs) + " s");
         final long dueNs = System.nanoTime() + delayNs;
         try (StoreReplica replica = replicaWithoutData())
         {
@@ -262,7 +267,7 @@ final class ShardRunner
         }
         catch (final IOException | RuntimeException ex)
         {
-            log("cannot report the failure to clients: " + ex.getMessage());
+            logger.log(WARNING, "cannot report the failure to clients: " + ex.getMessage());
         }
 
         while (isWaiting(dueNs))
@@ -298,7 +303,7 @@ final class ShardRunner
         if (null != failure)
         {
             failure = null;
-            log("reopened the replica");
+            logger.log(INFO, "reopened the replica");
         }
 
         started.complete(null);
@@ -400,7 +405,7 @@ final class ShardRunner
             throw directory.tooSmall();
         }
 
-        log("no free pages in the data file; defragmenting it");
+        logger.log(WARNING, "no free pages in the data file; defragmenting it");
         use(directory.repack(takeFile(), store.state().used()));
         isRebuilt = true;
     }
@@ -480,7 +485,7 @@ final class ShardRunner
     {
         if (!text.equals(lastProblem))
         {
-            log(text);
+            logger.log(WARNING, text);
         }
 
         lastProblem = text;
@@ -492,15 +497,15 @@ final class ShardRunner
     {
         if (!lastProblem.isEmpty())
         {
-            log("resumed");
+            logger.log(INFO, "resumed");
         }
 
         lastProblem = "";
     }
 
-    void log(final String text)
+    System.Logger logger()
     {
-        logger.accept("store " + config.name() + (config.isFirstShard() ? "" : ", shard " + config.market()) + ": " + text);
+        return logger;
     }
 
     void stop()

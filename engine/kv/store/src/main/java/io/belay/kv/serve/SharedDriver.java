@@ -1,5 +1,6 @@
 package io.belay.kv.serve;
 
+import io.belay.support.log.Loggers;
 import io.belay.transport.AeronStreams;
 
 import java.util.IdentityHashMap;
@@ -44,7 +45,8 @@ final class SharedDriver
         }
 
         // Connect without the lock, so that the replicas wait for a missing driver at the same time.
-        final AeronStreams created = AeronStreams.connect(directory, "belay-kv", CONNECT_NS, (error) -> { });
+        final AeronStreams created =
+            AeronStreams.connect(directory, "belay-kv", CONNECT_NS, Loggers.debugHandler(SharedDriver.class));
         final AeronStreams shared = share(created);
         if (shared != created)
         {

@@ -3,8 +3,9 @@ package io.belay.kv.serve;
 import io.belay.clock.Hlc;
 import io.belay.kv.state.ShardState;
 
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /** Judges the fill level, the history and the clock of a store, for status messages and for the log. */
 final class StoreHealth
@@ -18,12 +19,12 @@ final class StoreHealth
     private final StoreConfig config;
     private final ShardState state;
     private final TtlClockEstimate time;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private boolean isFullLogged;
     private boolean isShortenedLogged;
     private long loggedForeignCount;
 
-    StoreHealth(final StoreConfig config, final ShardState state, final TtlClockEstimate time, final Consumer<String> logger)
+    StoreHealth(final StoreConfig config, final ShardState state, final TtlClockEstimate time, final System.Logger logger)
     {
         this.config = config;
         this.state = state;
@@ -38,7 +39,8 @@ final class StoreHealth
         if (state.foreignCount() > 2 * loggedForeignCount) // Log at exponentially growing intervals.
         {
             loggedForeignCount = state.foreignCount();
-            logger.accept("skipping frames that are not store commands, " + loggedForeignCount + " so far: another program is " +
+            logger.log(WARNING,
+                "skipping frames that are not store commands, " + loggedForeignCount + " so far: another program is " +
                 "appending to market '" + config.market() + "'");
         }
 
@@ -46,14 +48,15 @@ final class StoreHealth
         isFullLogged = isReady && isFilled(wasFull ? REARM_PERCENT : FULL_PERCENT);
         if (isFullLogged && !wasFull)
         {
-            logger.accept(describeFullness());
+            logger.log(WARNING, describeFullness());
         }
 
         final boolean wasShortened = isShortenedLogged;
         isShortenedLogged = isReady && effectiveHistoryMs() < historyMs();
         if (isShortenedLogged && !wasShortened)
         {
-            logger.accept("has shortened its history to " + effectiveHistoryMs() / 1000 + " s to free space for writes. Reads " +
+            logger.log(WARNING,
+                "has shortened its history to " + effectiveHistoryMs() / 1000 + " s to free space for writes. Reads " +
                 "of the past, watches, pins and resends reach back only that far: raise belay.kv." + config.name() +
                 ".size if they need more");
         }

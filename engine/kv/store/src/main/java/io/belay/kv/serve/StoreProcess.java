@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -39,7 +38,7 @@ public final class StoreProcess implements AutoCloseable
      * @param logger receives log messages, from any thread.
      * @throws IOException if the directory is in use or no replica can be opened.
      */
-    public StoreProcess(final ProcessConfig config, final Consumer<String> logger) throws IOException
+    public StoreProcess(final ProcessConfig config, final System.Logger logger) throws IOException
     {
         lock = ShardRunner.LOCKS.tryLock(Files.createDirectories(config.directory()).resolve("kv.lock"));
         if (null == lock)

@@ -36,6 +36,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /** Runs a {@link ReplicaCycle} on Aeron, LMDB and the system clocks, until its file is replaced or the media driver is lost. */
 final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
 {
@@ -113,7 +115,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     public OutboundStream open(final String endpoint, final int streamId)
     {
         return ServiceStreams.openReplies(streams, remoteRequests, endpoint, streamId,
-            (error) -> shardRunner.log("cannot respond to a client: " + error.getMessage()));
+            (error) -> shardRunner.logger().log(WARNING, "cannot respond to a client: " + error.getMessage()));
     }
 
     /**
@@ -328,9 +330,9 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     }
 
     @Override
-    public void log(final String text)
+    public System.Logger logger()
     {
-        shardRunner.log(text);
+        return shardRunner.logger();
     }
 
     @Override

@@ -27,8 +27,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Manages the directory of one replica. Its contents can be derived from the newest snapshot and the log, so a replica that is
@@ -49,12 +51,12 @@ final class StoreReplicaDirectory
     private final long marketId;
     private final SnapshotFiles snapshots;
     private final Executor executor;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private StoredSnapshot unusable;
     private String lastLogged = "";
 
     StoreReplicaDirectory(final ProcessConfig process, final StoreConfig config, final Executor executor,
-        final Consumer<String> logger)
+        final System.Logger logger)
     {
         this.config = config;
         this.executor = executor;
@@ -145,7 +147,8 @@ final class StoreReplicaDirectory
         NativeCode.load(directory);
         if (attempts.toFile().length() > 0 && LmdbStore.existsIn(directory))
         {
-            logger.accept("the last process exited while verifying the data file; verifying it in a separate process first");
+            logger.log(WARNING,
+                "the last process exited while verifying the data file; verifying it in a separate process first");
             TrialVerification.run(directory, config.sizeBytes(), marketId, logger);
             Files.delete(attempts);
         }
@@ -207,7 +210,7 @@ final class StoreReplicaDirectory
         {
             if (!ex.getMessage().equals(lastLogged))
             {
-                logger.accept(ex.getMessage());
+                logger.log(WARNING, ex.getMessage());
             }
 
             lastLogged = ex.getMessage();
@@ -221,7 +224,7 @@ final class StoreReplicaDirectory
         {
             snapshots.verify(snapshot);
             final LmdbStore store = load(java.nio.channels.Channels.newInputStream(channel.position(snapshot.headLength())));
-            logger.accept("restored the snapshot as of txid " + snapshot.txid());
+            logger.log(INFO, "restored the snapshot as of txid " + snapshot.txid());
 
             return store;
         }
@@ -232,7 +235,7 @@ final class StoreReplicaDirectory
         catch (final SnapshotException | CorruptStoreException | NoSuchFileException ex)
         {
             unusable = snapshot;
-            logger.accept("cannot use the snapshot as of txid " + snapshot.txid() + ", replaying the log instead: " +
+            logger.log(WARNING, "cannot use the snapshot as of txid " + snapshot.txid() + ", replaying the log instead: " +
                 ex.getMessage());
 
             return LmdbStore.open(directory, config.sizeBytes(), executor);
@@ -317,7 +320,7 @@ final class StoreReplicaDirectory
         }
 
         Files.move(directory, aside);
-        logger.accept("the replica in " + directory + " " + reason +
+        logger.log(WARNING, "the replica in " + directory + " " + reason +
             ". Rebuilding it from the newest snapshot and the log. The old " +
             "files are in " + aside + ": keep them until you have checked the rebuilt store, because they may be the only " +
             "copy of data that the log no longer has");

@@ -19,6 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 /**
  * Runs the {@link LockResolver} and the {@link RangeMover} of one store, and the {@link AutoSplitter} if it is enabled. Each is
  * a client of the store with its own thread, which connects only once a replica of this process has work for it.
@@ -42,7 +44,7 @@ final class StoreServices implements AutoCloseable
         this.shards = shards;
         start("lock resolver", ShardDuties::needsResolver, (store) -> new LockResolver(store)::doWork);
         start("range mover", ShardDuties::needsMover,
-            (store) -> new RangeMover(store, shards.get(0).config.movePacePercent(), shards.get(0)::log)::doWork);
+            (store) -> new RangeMover(store, shards.get(0).config.movePacePercent(), shards.get(0).logger())::doWork);
         if (shards.get(0).config.heat().splitsAutomatically())
         {
             start("automatic splitter", (duties) -> shards.get(0).duties.isOwner(), this::newSplitter);
@@ -51,7 +53,7 @@ final class StoreServices implements AutoCloseable
 
     private Consumer<Map<String, ShardDuties>> newSplitter(final BelayStore store)
     {
-        final AutoSplitter splitter = new AutoSplitter(store, shards.get(0).config.heat(), shards.get(0)::log);
+        final AutoSplitter splitter = new AutoSplitter(store, shards.get(0).config.heat(), shards.get(0).logger());
 
         return (duties) -> splitter.doWork();
     }
@@ -88,7 +90,7 @@ final class StoreServices implements AutoCloseable
                 final String error = ex instanceof StoreException ? ex.getMessage() : "internal error: " + ex;
                 if (!isStopRequested && !error.equals(lastError))
                 {
-                    shards.get(0).log("the " + name + " is retrying after an error: " + error);
+                    shards.get(0).logger().log(WARNING, "the " + name + " is retrying after an error: " + error);
                 }
 
                 lastError = error;

@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Stores the replica on the owner's node as a snapshot of its market. The first snapshot is taken immediately, because retention
@@ -42,7 +43,7 @@ final class StoreSnapshotter
     private final StoreConfig config;
     private final StoreReplicaDirectory directory;
     private final Executor executor;
-    private final Consumer<String> logger;
+    private final System.Logger logger;
     private final SnapshotFiles files;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private long nextNs = System.nanoTime();
@@ -55,7 +56,7 @@ final class StoreSnapshotter
         final StoreConfig config,
         final StoreReplicaDirectory directory,
         final Executor executor,
-        final Consumer<String> logger)
+        final System.Logger logger)
     {
         this.process = process;
         this.config = config;
@@ -123,7 +124,7 @@ final class StoreSnapshotter
         final String text = "cannot store a snapshot, which blocks retention: " + failure.getMessage();
         if (!text.equals(lastError))
         {
-            logger.accept(text);
+            logger.log(WARNING, text);
         }
 
         lastError = text;

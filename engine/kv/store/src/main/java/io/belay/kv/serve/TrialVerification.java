@@ -1,5 +1,6 @@
 package io.belay.kv.serve;
 
+import static java.lang.System.Logger.Level.WARNING;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 import io.belay.kv.lmdb.NativeCode;
 import io.belay.kv.state.CorruptStoreException;
@@ -39,7 +39,7 @@ final class TrialVerification
      *
      * @throws CorruptStoreException if the child has crashed.
      */
-    static void run(final Path directory, final long sizeBytes, final long marketId, final Consumer<String> logger)
+    static void run(final Path directory, final long sizeBytes, final long marketId, final System.Logger logger)
     {
         final List<String> command =
             Jvm.small(TrialVerification.class, directory.toString(), Long.toString(sizeBytes), Long.toString(marketId));
@@ -59,12 +59,12 @@ final class TrialVerification
 
             if (0 != status || !output.contains(STARTED))
             {
-                logger.accept("the separate verification is inconclusive (exit status " + status + "): " + output.strip());
+                logger.log(WARNING, "the separate verification is inconclusive (exit status " + status + "): " + output.strip());
             }
         }
         catch (final IOException ex)
         {
-            logger.accept("the separate verification is inconclusive: " + ex.getMessage());
+            logger.log(WARNING, "the separate verification is inconclusive: " + ex.getMessage());
         }
     }
 

@@ -16,6 +16,7 @@ import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.FutureFormat;
 import io.belay.kv.state.TestShard;
 import io.belay.sbe.wal.Alone;
+import io.belay.support.log.Loggers;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;
@@ -39,7 +40,8 @@ class DirectoryFormatTest
     private LmdbStore open() throws IOException
     {
         return new StoreReplicaDirectory(
-            new ProcessConfig("alpha", root, "", root, List.of(), List.of(CONFIG)), CONFIG, Runnable::run, (text) -> { }).open();
+            new ProcessConfig("alpha", root, "", root, List.of(), List.of(CONFIG)), CONFIG, Runnable::run,
+            Loggers.to((text) -> { })).open();
     }
 
     /** The old release does this first when it opens a replica. */

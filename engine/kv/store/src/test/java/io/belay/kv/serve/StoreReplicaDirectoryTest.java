@@ -15,6 +15,7 @@ import io.belay.kv.state.TestShard;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
+import io.belay.support.log.Loggers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +57,8 @@ class StoreReplicaDirectoryTest
     void open() throws IOException
     {
         folder = new StoreReplicaDirectory(
-            new ProcessConfig("alpha", directory, "", directory, List.of(), List.of(CONFIG)), CONFIG, Runnable::run, logged::add);
+            new ProcessConfig("alpha", directory, "", directory, List.of(), List.of(CONFIG)), CONFIG, Runnable::run,
+            Loggers.to(logged::add));
         file = folder.open();
         shard = new TestShard(file);
     }

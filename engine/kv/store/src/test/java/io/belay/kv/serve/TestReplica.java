@@ -18,6 +18,7 @@ import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ResultCode;
+import io.belay.support.log.Loggers;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -346,8 +347,8 @@ final class TestReplica implements ReplicaCycle.Host
     }
 
     @Override
-    public void log(final String text)
+    public System.Logger logger()
     {
-        logged.add(text);
+        return Loggers.to(logged::add);
     }
 }
