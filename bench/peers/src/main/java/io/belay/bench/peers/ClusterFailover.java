@@ -20,6 +20,7 @@ import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.support.child.ChildProcess;
+import io.belay.support.log.Loggers;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -150,7 +151,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         client = site.connect(() -> new AeronCluster.Context()
             .messageTimeoutNs(CLIENT_TIMEOUT_NS)
             .newLeaderTimeoutNs(CLIENT_TIMEOUT_NS)
-            .errorHandler((problem) -> {})
+            .errorHandler(Loggers.debugHandler(ClusterFailover.class))
             .egressListener(this));
         term = client.leadershipTermId();
     }
