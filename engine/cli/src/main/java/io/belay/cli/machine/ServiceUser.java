@@ -14,47 +14,56 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Gives the user of the systemd units access to a machine's files. */
-final class ServiceUser
+/** Gives the user of the systemd units access to a machine's files. The user's group has the same name. */
+record ServiceUser(String name)
 {
-    private static final String NAME = "belay";
+    static final ServiceUser BELAY = new ServiceUser("belay");
 
-    private ServiceUser()
-    {
-    }
+    /** The settings for files that clients and commands read too: the link secret and certificates. */
+    private static final String SHARED_KEYS = "belay\\.(link\\.secret\\.file|.*\\.(ca\\.file|tls\\.cert))";
+    private static final String PRIVATE_KEYS = "(?!" + SHARED_KEYS + "$)belay\\..*\\.(file|tls\\.key)";
 
-    /** Creates the data directory, and lets the group read the configuration and the files beside it that it names. */
-    static void grantAccess(final ServicePlan plan, final Path configuration, final Consumer<String> log) throws IOException
+    /**
+     * Creates the data directory, and lets the services read the configuration and the files beside it that it names. The group
+     * includes every user who runs a client, so it gets no access to credentials that only the services need.
+     */
+    void grantAccess(final ServicePlan plan, final Path configuration, final Consumer<String> log) throws IOException
     {
         final UserPrincipalLookupService users = configuration.getFileSystem().getUserPrincipalLookupService();
-        final List<Path> files = Stream.concat(Stream.of(configuration), plan.settings().inEffect().values().stream()
-            .filter((setting) -> setting.key().matches("belay\\..*\\.(file|tls\\.cert|tls\\.key)"))
-            .map((setting) -> Path.of(setting.value()).normalize()))
-            .filter((file) -> file.startsWith(configuration.getParent()) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-            .toList();
         try
         {
-            final GroupPrincipal group = users.lookupPrincipalByGroupName(NAME);
-            for (final Path file : files)
+            final GroupPrincipal group = users.lookupPrincipalByGroupName(name);
+            final UserPrincipal user = users.lookupPrincipalByName(name);
+            // These come first, because one file may contain both a private key and its certificate.
+            for (final Path file : unreadable(filesOf(plan, PRIVATE_KEYS), configuration.getParent()))
             {
-                grantRead(file, group, log);
+                Files.setOwner(file, user);
+                log.accept("the user " + name + " now owns " + file);
             }
 
-            grantDirectory(plan.directory(), users.lookupPrincipalByName(NAME), group);
+            for (final Path file :
+                unreadable(Stream.concat(Stream.of(configuration), filesOf(plan, SHARED_KEYS)), configuration.getParent()))
+            {
+                Files.getFileAttributeView(file, PosixFileAttributeView.class).setGroup(group);
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+                log.accept("the group " + name + " may now read " + file);
+            }
+
+            grantDirectory(plan.directory(), user, group);
         }
         catch (final UserPrincipalNotFoundException ex)
         {
-            throw new IOException("the services' user or group is missing: run 'useradd --system --user-group " + NAME + "'", ex);
+            throw new IOException("the services' user or group is missing: run 'useradd --system --user-group " + name + "'", ex);
         }
     }
 
     /** Takes over a new or empty directory, such as a mount point. */
-    private static void grantDirectory(final Path path, final UserPrincipal user, final GroupPrincipal group) throws IOException
+    private void grantDirectory(final Path path, final UserPrincipal user, final GroupPrincipal group) throws IOException
     {
         createDirectories(path);
         final PosixFileAttributeView directory = Files.getFileAttributeView(path, PosixFileAttributeView.class);
@@ -65,8 +74,8 @@ final class ServiceUser
 
         if (!NewFiles.isUnused(path))
         {
-            throw new IOException(path + " has files, and does not belong to the user " + NAME + ": choose another directory, " +
-                "or if they are this machine's data, run: chown -R " + NAME + ": " + ShellWords.quoted(path.toString()));
+            throw new IOException(path + " has files, and does not belong to the user " + name + ": choose another directory, " +
+                "or if they are this machine's data, run: chown -R " + name + ": " + ShellWords.quoted(path.toString()));
         }
 
         directory.setOwner(user);
@@ -84,17 +93,31 @@ final class ServiceUser
         }
     }
 
-    private static void grantRead(final Path file, final GroupPrincipal group, final Consumer<String> log) throws IOException
+    private static Stream<Path> filesOf(final ServicePlan plan, final String keyPattern)
     {
-        final PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        final PosixFileAttributes attributes = view.readAttributes();
-        final Set<PosixFilePermission> permissions = attributes.permissions();
-        if (!NAME.equals(attributes.owner().getName()) && !permissions.contains(PosixFilePermission.OTHERS_READ) &&
-            !(group.equals(attributes.group()) && permissions.contains(PosixFilePermission.GROUP_READ)))
+        return plan.settings().inEffect().values().stream().filter((setting) -> setting.key().matches(keyPattern))
+            .map((setting) -> Path.of(setting.value()).normalize());
+    }
+
+    /** Returns those of the files that are regular files under a directory, and that the user cannot read. */
+    private List<Path> unreadable(final Stream<Path> files, final Path directory) throws IOException
+    {
+        final List<Path> unreadable = new ArrayList<>();
+        for (final Path file : files.toList())
         {
-            view.setGroup(group);
-            view.setPermissions(PosixFilePermissions.fromString("rw-r-----"));
-            log.accept("the group " + NAME + " may now read " + file);
+            if (file.startsWith(directory) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) &&
+                !canRead(Files.readAttributes(file, PosixFileAttributes.class)))
+            {
+                unreadable.add(file);
+            }
         }
+
+        return unreadable;
+    }
+
+    private boolean canRead(final PosixFileAttributes file)
+    {
+        return name.equals(file.owner().getName()) || file.permissions().contains(PosixFilePermission.OTHERS_READ) ||
+            (name.equals(file.group().getName()) && file.permissions().contains(PosixFilePermission.GROUP_READ));
     }
 }

@@ -158,7 +158,7 @@ public final class UpCommand implements Callable<Integer>
         target.check();
         requireOwnData(target.plan());
         peers.beforeStart();
-        ServiceUser.grantAccess(target.plan(), installed, log);
+        ServiceUser.BELAY.grantAccess(target.plan(), installed, log);
         final List<String> failed = target.start(log);
         peers.afterStart(log);
         spec.commandLine().getOut().println(readyLine(target.plan(), failed) + " unit=" + SystemdTarget.NAME);
