@@ -200,10 +200,8 @@ public final class BelayClient implements AutoCloseable
     private static BelayClient create(final Context context)
     {
         final Context settings = context.copy();
-        if (null == settings.streams && null == settings.link && settings.remoteNodes.isEmpty())
-        {
-            settings.aeronDirectoryName = DevLookup.orDevDriver(settings.aeronDirectoryName);
-        }
+        settings.aeronDirectoryName = DevLookup.orDevDriver(
+            settings.aeronDirectoryName, null != settings.link, null != settings.streams || !settings.remoteNodes.isEmpty());
 
         // The nodes of 'belay dev' share a driver. As with remote nodes, the client begins at any one that responds.
         if (settings.isRemote || (null == settings.node && DevLookup.isDevDriver(settings.aeronDirectoryName)))

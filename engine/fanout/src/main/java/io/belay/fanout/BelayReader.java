@@ -145,10 +145,8 @@ public final class BelayReader implements AutoCloseable
     private static Context resolve(final Context context)
     {
         final Context copy = new Context(context);
-        if (null == copy.server && null == copy.archive)
-        {
-            copy.aeronDirectoryName = DevLookup.orDevDriver(copy.aeronDirectoryName);
-        }
+        copy.aeronDirectoryName =
+            DevLookup.orDevDriver(copy.aeronDirectoryName, null != copy.link, null != copy.server || null != copy.archive);
 
         return copy;
     }

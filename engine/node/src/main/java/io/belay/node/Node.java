@@ -42,6 +42,7 @@ import io.belay.support.api.PublicApi;
 import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.internal.JdkAccess;
 import io.belay.transport.AeronStreams;
+import io.belay.transport.internal.DevLookup;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.EpochClock;
@@ -284,6 +285,7 @@ public final class Node implements AutoCloseable
 
         final NodeDriver driver = closeLater(NodeDriver.of(config, err));
         aeronDirectory = driver.directory();
+        DevLookup.recordNode(aeronDirectory, config.directory());
         // This process holds the journal lock, so the previous node in this directory is dead.
         final long predecessor = NodeMarkFile.instanceIn(config.directory());
         final long lastActivityMs = NodeEventLog.lastActivityMs(config.directory());

@@ -156,7 +156,7 @@ public final class Gateway implements AutoCloseable
             embeddedDriver =
                 config.replicas.isEmpty() ? null : BelayDriver.launchWhereNoneRuns(config.aeronDirectoryName, config.link);
             final String directory = null != embeddedDriver ? embeddedDriver.aeronDirectoryName() : DriverNodes.driverDirectory(
-                config.replicas.isEmpty() ? DevLookup.orDevDriver(config.aeronDirectoryName) : config.aeronDirectoryName);
+                DevLookup.orDevDriver(config.aeronDirectoryName, null != config.link, !config.replicas.isEmpty()));
             aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, (error) -> { });
             sleeper = Sleeper.ofCaller(Path.of(directory));
             idler.use(sleeper);

@@ -90,7 +90,8 @@ public final class Replica implements AutoCloseable
         config = context.copy();
         if (null == config.server)
         {
-            config.aeronDirectoryName = DriverNodes.driverDirectory(DevLookup.orDevDriver(config.aeronDirectoryName));
+            config.aeronDirectoryName =
+                DriverNodes.driverDirectory(DevLookup.orDevDriver(config.aeronDirectoryName, null != config.link, false));
         }
 
         idler = new ThreadIdler(config.idleStrategy);

@@ -1,6 +1,5 @@
 package io.belay.cli.common;
 
-import io.aeron.CommonContext;
 import io.belay.fanout.NodeDirectories;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
@@ -82,17 +81,13 @@ public final class DevDefaults
     public static String otherCluster()
     {
         final List<Path> saved = SavedDefaults.filesOf(System.getenv());
+        final String driverUse = DevLookup.defaultDriverUse();
 
-        return otherCluster(Path.of(CommonContext.AERON_DIR_PROP_DEFAULT), saved.get(0), saved.get(1));
+        return null != driverUse ? driverUse : otherCluster(saved.get(0), saved.get(1));
     }
 
-    static String otherCluster(final Path defaultDriver, final Path usersFile, final Path installedFile)
+    static String otherCluster(final Path usersFile, final Path installedFile)
     {
-        if (!Files.notExists(defaultDriver))
-        {
-            return "another media driver has the default directory " + defaultDriver;
-        }
-
         if (!Files.notExists(usersFile))
         {
             return usersFile + " sets other defaults";

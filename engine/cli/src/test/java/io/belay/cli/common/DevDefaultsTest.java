@@ -50,12 +50,11 @@ class DevDefaultsTest
         final String sample = Files.readString(Path.of("../../scripts/package/belay.properties"))
             .replace("=/dev/shm/belay", "=" + directory.resolve("aeron"));
 
-        assertNotNull(DevDefaults.otherCluster(directory, none, none));
-        assertNotNull(DevDefaults.otherCluster(none, Files.writeString(installed, sample), none));
-        assertNotNull(DevDefaults.otherCluster(none, none, Files.writeString(installed, sample.replace("localhost", "db1"))));
-        assertNotNull(DevDefaults.otherCluster(none, none, Files.writeString(installed, sample + "belay.node.beta.kv=db2:1")));
-        assertNull(DevDefaults.otherCluster(none, none, Files.writeString(installed, sample)));
+        assertNotNull(DevDefaults.otherCluster(Files.writeString(installed, sample), none));
+        assertNotNull(DevDefaults.otherCluster(none, Files.writeString(installed, sample.replace("localhost", "db1"))));
+        assertNotNull(DevDefaults.otherCluster(none, Files.writeString(installed, sample + "belay.node.beta.kv=db2:1")));
+        assertNull(DevDefaults.otherCluster(none, Files.writeString(installed, sample)));
         Files.createDirectory(directory.resolve("aeron"));
-        assertNotNull(DevDefaults.otherCluster(none, none, installed));
+        assertNotNull(DevDefaults.otherCluster(none, installed));
     }
 }

@@ -115,10 +115,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         }
 
         final Context copy = new Context(context);
-        if (copy.addresses.isEmpty())
-        {
-            copy.aeronDirectoryName = DevLookup.orDevDriver(copy.aeronDirectoryName);
-        }
+        copy.aeronDirectoryName = DevLookup.orDevDriver(copy.aeronDirectoryName, null != copy.link, !copy.addresses.isEmpty());
 
         try
         {
