@@ -252,4 +252,18 @@ class KubernetesTest
     {
         return manifests.named(StatefulSet.class, role).getSpec();
     }
+
+    @Test
+    void shouldRunEachServiceOnceWithThePatchForSeparateContainers() throws IOException
+    {
+        final String patch = Files.readString(Repository.root().resolve("scripts/package/kubernetes/redis/node-services.patch"));
+        final List<Container> patched =
+            Manifests.parse("apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: node}\n" + patch)
+            .named(StatefulSet.class, "node").getSpec().getTemplate().getSpec().getContainers();
+
+        assertRunnable(patched, pod("node"), claims("node"));
+        assertEquals(List.of("kv", "serve", pod("node").getContainers().get(2).getName()),
+            patched.stream().map(Container::getName).toList());
+        assertEquals(List.of("--only", "files,redis"), patched.get(2).getArgs().subList(2, 4));
+    }
 }

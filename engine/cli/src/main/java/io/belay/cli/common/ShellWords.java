@@ -13,7 +13,13 @@ public final class ShellWords
     /** Returns a word, in quotes if a shell would otherwise interpret it. */
     public static String quoted(final String word)
     {
-        return word.matches("[\\w./,=:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return word.matches("[\\w./,=:@-]+") ? word : alwaysQuoted(word);
+    }
+
+    /** Returns a word in quotes. */
+    public static String alwaysQuoted(final String word)
+    {
+        return "'" + word.replace("'", "'\\''") + "'";
     }
 
     /** Returns a command line. */

@@ -9,8 +9,6 @@ import io.belay.cli.common.ShellWords;
 import io.belay.driver.Check;
 import io.belay.support.text.TerminalText;
 
-import static io.belay.cli.common.ShellWords.quoted;
-
 /** Generates a shell script that applies the fixes that can be automated, and lists the other fixes as comments. */
 public final class FixScript
 {
@@ -57,10 +55,16 @@ public final class FixScript
     /** Returns the script lines for one command. A sysctl setting is also written to a file, so that it survives a reboot. */
     private static String lines(final List<String> arguments)
     {
-        final String line = ShellWords.join(arguments) + OR_FAIL;
+        final String line = arguments.stream().map(FixScript::quoted).collect(Collectors.joining(" ")) + OR_FAIL;
         final String last = arguments.get(arguments.size() - 1);
 
         return !"sysctl".equals(arguments.get(0)) ? line :
             line + "echo " + quoted(last) + " > " + quoted("/etc/sysctl.d/60-belay-" + last.split("=", 2)[0] + ".conf") + OR_FAIL;
+    }
+
+    /** The released format also quotes words with a colon or an at sign. */
+    private static String quoted(final String word)
+    {
+        return word.contains(":") || word.contains("@") ? ShellWords.alwaysQuoted(word) : ShellWords.quoted(word);
     }
 }

@@ -282,4 +282,12 @@ class DoctorTest
         assertRow("IP fragments", "none: ok");
         assertRow("path MTU beta", "8192 bytes pass: ok");
     }
+
+    @Test
+    void shouldQuoteColonsAndAtSignsInGeneratedScript()
+    {
+        final Check check = Check.of("owner", "", "").warning("", "").withFixCommand("chown", "belay:", "node@alpha");
+
+        assertTrue(FixScript.of(List.of(check)).contains("\nchown 'belay:' 'node@alpha' ||"));
+    }
 }
