@@ -2,6 +2,7 @@ package io.belay.transfer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -189,6 +190,12 @@ public abstract class FileSender<Q extends FileRequest>
     {
         transfer.close();
         transfers.remove(transfer);
+    }
+
+    /** Closes the transfers whose latest request matches. */
+    protected final void endTransfers(final Predicate<Q> selection)
+    {
+        transfers.stream().filter((transfer) -> selection.test(transfer.request)).toList().forEach(this::end);
     }
 
     /** Returns the number of transfers that are active or were answered recently. */

@@ -34,12 +34,12 @@ public final class FileServer extends FileSender<PullRequest>
         MessageHeaderEncoder.ENCODED_LENGTH + PullResponseEncoder.BLOCK_LENGTH + PullResponseEncoder.bytesHeaderLength();
 
     private final InboundStream requests;
-    private final Function<String, ServerSession> opener;
+    private final Function<String, OutboundStream> streams;
     private final Source source;
     private final RateLimiter rateLimiter;
     private final Consumer<String> errorLog;
     /** Sessions expire later than transfers, so that a session outlives the transfers that use its stream. */
-    private final SessionTable<ServerSession> sessions =
+    private final SessionTable<Session> sessions =
         new SessionTable<>(CONFIG.transfersMax(), CONFIG.timeoutNs() + 1, this::onBadEndpoint);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[HEADER_LENGTH + CONFIG.chunkLengthMax()]);
     private final PullResponseEncoder response = new PullResponseEncoder();
@@ -78,7 +78,7 @@ public final class FileServer extends FileSender<PullRequest>
         this.source = source;
         this.rateLimiter = rateLimiter;
         this.errorLog = errorLog;
-        opener = streams.andThen(ServerSession::new);
+        this.streams = streams;
     }
 
     /** Polls for requests and sends pending data. Returns the amount of work done. */
@@ -86,7 +86,7 @@ public final class FileServer extends FileSender<PullRequest>
     {
         final int count = requests.poll((buffer, offset, length, sourceId) ->
         {
-            handleRequest(PullRequest.decode(buffer, offset, length), nowNs);
+            handleRequest(PullRequest.decode(buffer, offset, length), sourceId, nowNs);
 
             return true;
         }, REQUEST_POLL_LIMIT);
@@ -96,9 +96,22 @@ public final class FileServer extends FileSender<PullRequest>
         return count + sent;
     }
 
-    private void handleRequest(final PullRequest request, final long nowNs)
+    private void handleRequest(final PullRequest request, final int sourceId, final long nowNs)
     {
-        if (null != request && null != sessions.findOrOpen(request.endpoint(), nowNs, opener))
+        if (null == request)
+        {
+            return;
+        }
+
+        // A response stream is encrypted for the client that opened it, and the next client at that port may have another secret.
+        final Session known = sessions.find(request.endpoint());
+        if (null != known && sourceId != known.sourceId)
+        {
+            endTransfers((each) -> each.endpoint().equals(request.endpoint()));
+            sessions.remove(known);
+        }
+
+        if (null != sessions.findOrOpen(request.endpoint(), nowNs, (endpoint) -> new Session(streams.apply(endpoint), sourceId)))
         {
             onRequest(request, nowNs);
         }
@@ -123,6 +136,17 @@ public final class FileServer extends FileSender<PullRequest>
     {
         close();
         sessions.close();
+    }
+
+    private static final class Session extends ServerSession
+    {
+        private final int sourceId;
+
+        Session(final OutboundStream replies, final int sourceId)
+        {
+            super(replies);
+            this.sourceId = sourceId;
+        }
     }
 
     private final class Transfer extends FileTransfer<PullRequest>

@@ -194,4 +194,18 @@ class FileServerTest
         server.serve(nowNs);
         assertEquals(List.of("OK 80", "OK 90"), answers());
     }
+
+    @Test
+    void shouldOpenAnotherStreamForANewClientAtTheSamePort()
+    {
+        ask("a", 0);
+        final Wire first = requesters.remove(FakePeer.ENDPOINT);
+        requests.sourceId++;
+        session++;
+
+        send(request(FakePeer.ENDPOINT, "absent", 0));
+
+        assertTrue(first.isClosed);
+        assertEquals(List.of("NOT_HERE 0"), answers());
+    }
 }

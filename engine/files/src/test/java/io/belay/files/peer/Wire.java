@@ -18,6 +18,7 @@ final class Wire extends QueuedOutboundStream implements InboundStream
     final Deque<byte[]> messages = queue.messages;
     boolean isConnected = true;
     boolean isClosed;
+    int sourceId = 1;
 
     Wire()
     {
@@ -41,7 +42,7 @@ final class Wire extends QueuedOutboundStream implements InboundStream
     @Override
     public int poll(final MessageHandler handler, final int countLimit)
     {
-        return queue.poll(handler, countLimit);
+        return queue.poll((buffer, offset, length, id) -> handler.onMessage(buffer, offset, length, sourceId), countLimit);
     }
 
     @Override
@@ -65,7 +66,7 @@ final class Wire extends QueuedOutboundStream implements InboundStream
     @Override
     public int sourceId()
     {
-        return 1;
+        return sourceId;
     }
 
     @Override
