@@ -158,6 +158,7 @@ class RemoteReaderTest
             "127.0.0.1:0", (error) -> told.add(error.getMessage())).close();
         assertEquals(1, told.size(), told::toString);
         assertTrue(told.get(0).startsWith("node 'alhpa' does not use the media driver in "), told::toString);
+        assertTrue(told.get(0).contains("may still be starting") && !told.get(0).contains("'belay node"), told::toString);
         assertTrue(told.get(0).contains("; alpha, beta can be read there"), told::toString);
     }
 

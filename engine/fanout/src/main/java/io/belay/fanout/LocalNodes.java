@@ -70,8 +70,8 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
                 "node '" + nodeName + "' does not use") + " the media driver in " + driverDirectory +
                 (alive.isEmpty() ? "" : "; " + String.join(", ", alive.stream().map(LiveLog::nodeName).toList()) +
                 " can be read there") +
-                ". Start the node with 'belay node FILE', or specify the driver directory that it uses. A drop copy is " +
-                "available only while its reader runs with the same driver");
+                ". The node may still be starting; if this persists, check that it runs and uses this driver directory. A drop " +
+                "copy is available only while its reader runs with the same driver");
         }
 
         LiveLog best = null;
