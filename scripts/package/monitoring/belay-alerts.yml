@@ -290,12 +290,12 @@ groups:
           summary: "The background task {{ $labels.task }} of {{ $labels.node }} is blocked; 'belay status' says why."
           runbook: "/usr/share/doc/belay/manual/runbooks/task-blocked.md"
       - alert: BelayServiceDown
-        expr: avg_over_time(belay_service_up{name!~"kv|redis|metrics"}[2m]) < 0.5
+        expr: avg_over_time(belay_service_up{name!~"kv|redis|metrics"}[2m]) < 0.5 or belay_service_unknown == 1
         for: 5m
         labels:
           severity: ticket
         annotations:
-          summary: "The service {{ $labels.name }} is configured on the machine of {{ $labels.node }}, but is not running."
+          summary: "The service {{ $labels.name }} on the machine of {{ $labels.node }} is not running, or cannot be checked."
           runbook: "/usr/share/doc/belay/manual/runbooks/service-down.md"
       - alert: BelayDiskFillsUp
         expr: |-

@@ -1315,6 +1315,15 @@ tests:
       - expr: count(ALERTS{alertname="BelayServiceDown",alertstate="firing"})
         eval_time: 15m
         exp_samples: [{ value: 1 }]
+  - name: One service cannot be checked
+    interval: 1m
+    input_series:
+      - { series: 'belay_service_unknown{job="belay",instance="a",node="alpha",name="serve"}', values: 0x10 }
+      - { series: 'belay_service_unknown{job="belay",instance="a",node="alpha",name="files"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayServiceDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
   - name: One Redis gateway restarts, and later another stays down
     interval: 15s
     input_series:

@@ -185,11 +185,13 @@ public final class Doctor
             new ServiceProbe(config.self().name(), Path.of(NodeDriver.directoryOf(config))).problems(config.services());
         if (!isNodeRunning)
         {
-            problems.put(NODE, "is not running");
+            problems.put(NODE, ServiceProbe.STOPPED);
         }
 
-        final Check check =
-            Check.of("services", problems.isEmpty() ? "all running" : problems.size() + " stopped", "all running");
+        final int unknownCount = ServiceProbe.unknown(problems).size();
+        final String counts =
+            (problems.size() - unknownCount) + " stopped" + (0 == unknownCount ? "" : ", " + unknownCount + " unknown");
+        final Check check = Check.of("services", problems.isEmpty() ? "all running" : counts, "all running");
         final Check.Result ifRequired = isNodeRunning ? Check.Result.FAILURE : Check.Result.WARNING;
         final Check.Result otherwise = isNodeRunning ? Check.Result.WARNING : Check.Result.UNKNOWN;
 

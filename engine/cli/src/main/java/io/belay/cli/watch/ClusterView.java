@@ -5,6 +5,7 @@ import io.belay.node.MarketField;
 import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
+import io.belay.node.internal.ServiceProbe;
 import io.belay.node.internal.TaskProblem;
 import io.belay.support.text.JsonLine;
 
@@ -174,10 +175,16 @@ public record ClusterView(
 
             ReportedReplicas.write(node.report().replicas(), line);
             TaskProblem.writeAll(node.report().tasks(), line);
-            if (!node.machine().serviceProblems().isEmpty())
-            {
-                line.texts("stoppedServices", List.copyOf(node.machine().serviceProblems().keySet()));
-            }
+            services(line, "stoppedServices", ServiceProbe.stopped(node.machine().serviceProblems()));
+            services(line, "unknownServices", ServiceProbe.unknown(node.machine().serviceProblems()));
+        }
+    }
+
+    private static void services(final JsonLine line, final String key, final List<String> names)
+    {
+        if (!names.isEmpty())
+        {
+            line.texts(key, names);
         }
     }
 

@@ -78,15 +78,27 @@ public final class ExpectedResources
     /** Writes whether each service that is configured beside a running node is running too. */
     void writeServices(final List<MonitoredNodes.NodeSample> running, final MetricWriter out)
     {
+        final Map<String, Boolean> isUnknownByLabels = new TreeMap<>();
         out.begin("belay_service_up", "gauge", "a service that is configured on the machine of a running node is running");
         for (final MonitoredNodes.NodeSample node : running)
         {
             final Set<String> services = servicesByNode.getOrDefault(node.name(), Set.of());
             final Map<String, String> problems =
                 new ServiceProbe(node.name(), Path.of(node.status().aeronDirectory())).problems(services);
-            services.forEach((service) ->
-                out.sample(MetricWriter.labels("node", node.name(), "name", service), problems.containsKey(service) ? 0 : 1));
+            final List<String> unknown = ServiceProbe.unknown(problems);
+            for (final String service : services)
+            {
+                final String labels = MetricWriter.labels("node", node.name(), "name", service);
+                isUnknownByLabels.put(labels, unknown.contains(service));
+                if (!unknown.contains(service))
+                {
+                    out.sample(labels, problems.containsKey(service) ? 0 : 1);
+                }
+            }
         }
+
+        out.begin("belay_service_unknown", "gauge", "a configured service cannot be checked, and has no belay_service_up");
+        isUnknownByLabels.forEach((labels, isUnknown) -> out.sample(labels, isUnknown ? 1 : 0));
     }
 
     private void rememberReaders(final NodeStatus node)

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +22,9 @@ public record ServiceProbe(String node, Path driverDirectory)
 {
     /** The file that the metrics exporter locks in the media driver's directory. */
     public static final String METRICS_LOCK = "belay-metrics.lock";
+
+    /** The problem of a service that is known to be stopped. With any other problem, its state is unknown. */
+    public static final String STOPPED = "is not running";
 
     private static final LivenessLocks LOCKS = new LivenessLocks();
 
@@ -39,7 +44,7 @@ public record ServiceProbe(String node, Path driverDirectory)
             {
                 if (!isRunning(MachineService.of(service)))
                 {
-                    problems.put(service, "is not running");
+                    problems.put(service, STOPPED);
                 }
             }
             catch (final IOException | DirectoryIteratorException ex)
@@ -49,6 +54,18 @@ public record ServiceProbe(String node, Path driverDirectory)
         }
 
         return problems;
+    }
+
+    /** Returns the services among some {@link #problems} that are known to be stopped. */
+    public static List<String> stopped(final Map<String, String> problems)
+    {
+        return problems.keySet().stream().filter((service) -> STOPPED.equals(problems.get(service))).toList();
+    }
+
+    /** Returns the services among some {@link #problems} that could not be checked. */
+    public static List<String> unknown(final Map<String, String> problems)
+    {
+        return problems.keySet().stream().filter((service) -> !STOPPED.equals(problems.get(service))).toList();
     }
 
     private boolean isRunning(final MachineService service) throws IOException
