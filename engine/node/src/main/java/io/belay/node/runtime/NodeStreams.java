@@ -1,5 +1,8 @@
 package io.belay.node.runtime;
 
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +19,7 @@ import io.belay.replication.ReplicationStreams;
 import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.RemoteNode;
@@ -143,13 +147,18 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
             peerOf(nodeId).endpoint(), walSessionIds.get(nodeId), mtuBytes, config.walTermBytes());
     }
 
-    /** Opens a stream to a peer. A peer whose host name cannot be resolved is treated as down, so that only its markets wait. */
+    /** Opens a stream to a peer. A peer without an address or a route is treated as down, so that only its markets wait. */
     private OutboundStream openToPeer(
         final Streams thread, final NodeAddress peer, final String channel, final int streamId)
     {
         final HostLookup host = hosts.get(peer.forPeers());
         if (host.awaitResponse())
         {
+            if (lacksRoute(peer))
+            {
+                return openUnconnected(thread, peer, channel, streamId);
+            }
+
             try
             {
                 return thread.outbound(channel, streamId);
@@ -164,8 +173,35 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         }
 
         host.markNeeded();
+
+        return openUnconnected(thread, peer, channel, streamId);
+    }
+
+    /** Reports a missing route, for which the driver would refuse an ordinary stream, because it cannot connect the socket. */
+    private boolean lacksRoute(final NodeAddress peer)
+    {
+        try
+        {
+            HostAddress.localAddressFor(peer.endpoint());
+            return false;
+        }
+        catch (final UnknownHostException ex)
+        {
+            return false; // The driver has its own resolver.
+        }
+        catch (final IOException ex)
+        {
+            errorHandler.onError(new NoRouteToHostException(peer.forPeers() + ": there is no route to this address (" +
+                ex.getMessage() + "); the node will connect when there is one"));
+            return true;
+        }
+    }
+
+    /** Opens a stream on an unconnected socket, which reaches the peer as soon as that has an address and a route. */
+    private OutboundStream openUnconnected(final Streams thread, final NodeAddress peer, final String channel, final int streamId)
+    {
         final OutboundStream stream = unconnected(thread, channel, streamId);
-        host.whenResponded(() -> streams.addEndpoint(stream, peer.endpoint()));
+        hosts.get(peer.forPeers()).whenResponded(() -> streams.addEndpoint(stream, peer.endpoint()));
 
         return stream;
     }
