@@ -8,7 +8,6 @@ import io.belay.fixture.Child;
 import io.belay.fixture.Networks;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,7 +89,11 @@ class InitAndUpTest
     @Test
     void shouldRunReportRestartAndStopTheServices()
     {
+        network.host(ALPHA).run("ip link set eth0 down");
         final Child alpha = up(ALPHA).awaitLine("READY up name=alpha services=driver,metrics,node,files,serve dir=");
+        assertTrue(alpha.output().contains("was not compared with that of beta"), alpha::output);
+        Await.until("the node reports it", () -> alpha.output().contains("no route to this address"), alpha::output);
+        network.host(ALPHA).run("ip link set eth0 up");
         assertExits(up(ALPHA), 6, "'belay up' for alpha is already running");
 
         // The backup of beta is misconfigured, which must not keep its node from running.
@@ -149,18 +152,10 @@ class InitAndUpTest
         return start(BETA, program).awaitLine("100 DURABLE 100 2");
     }
 
-    /** A start waits only briefly for the other node, so on a busy machine it can miss the difference. */
     private void assertNewNodeIsRefused(final String setting, final String message)
     {
         final Path empty = directory.resolve("new disk");
-        Await.until("the start is refused", () ->
-        {
-            IoUtil.delete(empty.toFile(), false);
-            final Child up = belay(ALPHA, "up", file, "--dir", empty.toString(), setting);
-            Await.until("it has decided", () -> !up.isAlive() || up.output().contains("starting with pid"), up::output);
-
-            return 2 == up.terminate() && up.output().contains(message);
-        });
+        assertExits(belay(ALPHA, "up", file, "--dir", empty.toString(), "--peer-timeout", "1m", setting), 2, message);
 
         assertFalse(Files.exists(empty));
     }

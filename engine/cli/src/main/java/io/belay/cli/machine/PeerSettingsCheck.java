@@ -15,15 +15,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Compares the settings that all machines must share with those of the other nodes that are running. */
 final class PeerSettingsCheck
 {
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long QUERY_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeConfig node;
     private final boolean refusesDifference;
+    private final long timeoutNs;
 
     /**
      * Only the first start of a node is refused. Later on, machines differ in the middle of every change of the configuration,
@@ -31,28 +34,29 @@ final class PeerSettingsCheck
      *
      * @param node null for a machine without a node, which is not checked.
      */
-    PeerSettingsCheck(final NodeConfig node, final boolean isForced)
+    PeerSettingsCheck(final NodeConfig node, final boolean isForced, final long timeoutNs)
     {
         this.node = node;
+        this.timeoutNs = timeoutNs;
         refusesDifference = null != node && !isForced && Files.notExists(NodeConfig.journalIn(node.directory()));
     }
 
     /** @throws ConfigException if the node is new, and its settings differ from those of a running one. */
-    void beforeStart()
+    void beforeStart(final Consumer<String> log)
     {
-        final String difference = refusesDifference ? difference() : null;
+        final String difference = refusesDifference ? difference(log) : null;
         if (null != difference)
         {
             throw new ConfigException(difference + ". If you are changing the configuration one machine at a time, add --force");
         }
     }
 
-    /** Warns of a difference, unless {@link #beforeStart} has checked. Blocks for a few seconds. */
+    /** Warns of a difference, unless {@link #beforeStart} has checked. Blocks for up to the timeout. */
     void afterStart(final Consumer<String> log)
     {
         try
         {
-            Optional.ofNullable(null == node || refusesDifference ? null : difference())
+            Optional.ofNullable(null == node || refusesDifference ? null : difference(log))
                 .ifPresent((difference) -> log.accept("WARNING " + difference));
         }
         catch (final RuntimeException ex)
@@ -61,8 +65,8 @@ final class PeerSettingsCheck
         }
     }
 
-    /** Returns how another node's files differ from this one's, or null if no difference is seen. */
-    private String difference()
+    /** Returns how another node's files differ from this one's, or else null after warning of nodes that did not respond. */
+    private String difference(final Consumer<String> log)
     {
         final Map<String, String> endpoints = new TreeMap<>();
         node.nodes().forEach((name, address) -> endpoints.put(name, address.endpoint()));
@@ -76,11 +80,26 @@ final class PeerSettingsCheck
                 driver.link().reportTo((change) -> { }, (text) -> rejection.compareAndSet(null, text));
             }
 
-            final Map<String, NodeReport> reports = client.query(TIMEOUT_NS);
+            final Map<String, NodeReport> reports = new TreeMap<>();
+            final long deadlineNs = System.nanoTime() + timeoutNs;
+            do
+            {
+                reports.putAll(client.query(Math.min(QUERY_NS, deadlineNs - System.nanoTime())));
+                LockSupport.parkNanos(RETRY_NS); // A query returns immediately if there is no route.
+            }
+            while (reports.size() < endpoints.size() && null == rejection.get() && deadlineNs - System.nanoTime() > 0);
 
-            return !reports.isEmpty() || null == rejection.get() ? difference(reports) :
+            final String difference = !reports.isEmpty() || null == rejection.get() ? difference(reports) :
                 "cannot communicate with " + String.join(" or ", endpoints.keySet()) + ": " + rejection.get() +
                 ". Run 'belay init' only once, and copy both of its files to every machine";
+            endpoints.keySet().removeAll(reports.keySet());
+            if (null == difference && !endpoints.isEmpty())
+            {
+                log.accept("WARNING the configuration was not compared with that of " + String.join(", ", endpoints.keySet()) +
+                    ", which did not respond. That is expected of a stopped node; otherwise run 'belay doctor'");
+            }
+
+            return difference;
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -232,5 +233,14 @@ final class ServicePlan
     List<PlannedService> services()
     {
         return List.copyOf(services);
+    }
+
+    /** Returns the line that announces the machine's start, given the names of the services that have failed. */
+    String readyLine(final List<String> failed)
+    {
+        return "READY up name=" + name + " services=" + services.stream().map(PlannedService::name)
+            .filter((service) -> !failed.contains(service)).collect(Collectors.joining(",")) +
+            (failed.isEmpty() ? "" : " failed=" + String.join(",", failed)) + " dir=" + directory +
+            (null == node ? "" : " aeron.dir=" + driverDirectory());
     }
 }

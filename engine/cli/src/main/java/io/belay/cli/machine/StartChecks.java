@@ -12,7 +12,6 @@ import io.belay.node.status.NodeMarkFile;
 import io.belay.transport.UdpPorts;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -137,19 +136,33 @@ final class StartChecks
     }
 
     /** Requires that no other node has last run in a machine's data directory. */
-    static void requireOwnData(final ServicePlan plan) throws IOException
+    static void requireOwnData(final ServicePlan plan, final Consumer<String> log) throws IOException
     {
+        final Path file = plan.directory().resolve(NodeMarkFile.FILE_NAME);
+        final String unknown = "cannot check which node has used " + plan.directory() + ": ";
+        if (Files.notExists(file))
+        {
+            return;
+        }
+
+        if (!Files.isRegularFile(file) || !Files.isReadable(file))
+        {
+            throw new IOException(unknown + "this user cannot read " + file + ". Make it readable, or if the data is that of " +
+                plan.name() + ", add --adopt-data");
+        }
+
         try (NodeMarkFile mark = NodeMarkFile.open(plan.directory()))
         {
             if (!plan.name().equals(mark.nodeName()))
             {
                 throw new IOException(plan.directory() + " has the data of node " + mark.nodeName() + ", not of " + plan.name() +
-                    ": correct --name or --dir. If you have renamed the node or moved its data on purpose, add --force");
+                    ": correct --name or --dir. If you have renamed the node or moved its data on purpose, add --adopt-data");
             }
         }
-        catch (final ConfigException | IllegalStateException | UncheckedIOException ignore)
+        catch (final ConfigException ex)
         {
-            // No node has run there, or a crash has left the file incomplete. The node writes it again.
+            // The file is not fsynced, so a power cut can leave it incomplete. That must not prevent an unattended restart.
+            log.accept("WARNING " + unknown + ex.getMessage());
         }
     }
 

@@ -116,10 +116,10 @@ final class Supervisor implements AutoCloseable
             service.plan.isEssential() ? service.isReady() : (service.hasBeenReady() || service.failureCount() > 0));
     }
 
-    /** Returns the names of the services that are ready, or of the others. */
-    List<String> names(final boolean isReady)
+    /** Returns the names of the services that are not ready. */
+    List<String> unreadyNames()
     {
-        return services.stream().filter((service) -> isReady == service.isReady()).map((service) -> service.plan.name()).toList();
+        return services.stream().filter((service) -> !service.isReady()).map((service) -> service.plan.name()).toList();
     }
 
     /** Kills services, and keeps them stopped until {@link #resume}. */

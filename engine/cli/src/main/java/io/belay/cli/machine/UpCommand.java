@@ -4,13 +4,10 @@ import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.ShellWords;
-import io.belay.cli.journal.output.GracefulStop;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.internal.MachineService;
-import io.belay.support.process.ServiceManager;
-import io.belay.support.thread.Daemons;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,9 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** {@code belay up}: runs all services that the configuration implies for this machine. */
 @Command(
@@ -79,30 +73,14 @@ public final class UpCommand implements Callable<Integer>
     @Option(names = "--dry-run", description = "Print the services' commands, or the files for systemd, and change nothing.")
     private boolean isDryRun;
 
-    @Option(names = "--force",
-        description = "Start even if a running node has a different configuration, or another node has used the directory.")
-    private boolean isForced;
+    @Mixin
+    private StartOptions checks;
 
     @Mixin
     private DefineOptions defineOptions;
 
     @Spec
     private CommandSpec spec;
-
-    private record Output(ServiceLog log) implements Supervisor.Listener
-    {
-        @Override
-        public void onOutput(final String service, final String line)
-        {
-            log.add(service, line);
-        }
-
-        @Override
-        public void onProblem(final String message)
-        {
-            log.add("up", "belay: " + message);
-        }
-    }
 
     @Override
     public Integer call() throws IOException
@@ -153,15 +131,7 @@ public final class UpCommand implements Callable<Integer>
             return;
         }
 
-        final Consumer<String> log = (message) -> FilesAction.warn(spec.commandLine().getErr(), message);
-        final PeerSettingsCheck peers = new PeerSettingsCheck(target.plan().node(), isForced);
-        target.check();
-        requireOwnData(target.plan());
-        peers.beforeStart();
-        ServiceUser.BELAY.grantAccess(target.plan(), installed, log);
-        final List<String> failed = target.start(log);
-        peers.afterStart(log);
-        spec.commandLine().getOut().println(readyLine(target.plan(), failed) + " unit=" + SystemdTarget.NAME);
+        new SystemdStart(target, checks, spec.commandLine()).run();
     }
 
     private void runInForeground() throws IOException, ServiceFailedException
@@ -175,26 +145,7 @@ public final class UpCommand implements Callable<Integer>
             return;
         }
 
-        StartChecks.requireSecret(plan.settings());
-        StartChecks.requireWritable(plan.directory(), "choose another directory with --dir");
-        requireOwnData(plan);
-        final String part =
-            null == only ? "" : only.stream().sorted().map((kind) -> "." + kind.label()).collect(Collectors.joining());
-        final Path lockFile = Path.of(Path.of(plan.driverDirectory()).toAbsolutePath() + "." + plan.name() + part + ".lock");
-        try (GracefulStop stop = new GracefulStop(Supervisor.SHUTDOWN_TIMEOUT_MS);
-            SupervisorLock lock = new SupervisorLock(lockFile, "'belay up' for " + plan.name()))
-        {
-            lock.requireFree(plan.services(), plan.driverDirectory(), spec.commandLine().getErr());
-            supervise(plan, stop);
-        }
-    }
-
-    private void requireOwnData(final ServicePlan plan) throws IOException
-    {
-        if (!isForced)
-        {
-            StartChecks.requireOwnData(plan);
-        }
+        new ForegroundRun(plan, only, checks, spec.commandLine()).run();
     }
 
     private ServicePlan plan()
@@ -212,49 +163,5 @@ public final class UpCommand implements Callable<Integer>
 
         return new ServicePlan(source, settings,
             new ServicePlan.Selection(selected, directory, defineOptions.values(), machines.portOffset(selected)));
-    }
-
-    private void supervise(final ServicePlan plan, final GracefulStop stop) throws ServiceFailedException
-    {
-        final PeerSettingsCheck peers =
-            new PeerSettingsCheck(null == only || only.contains(MachineService.NODE) ? plan.node() : null, isForced);
-        peers.beforeStart();
-        final ServiceLauncher launcher = new ServiceLauncher(System.getenv(), plan.driverDirectory());
-        try (ServiceLog log = new ServiceLog(spec.commandLine().getErr(), null == System.getenv("JOURNAL_STREAM"));
-            Supervisor supervisor = new Supervisor(plan.services(), launcher, PlannedService::isEssential, new Output(log)))
-        {
-            boolean isAnnounced = false;
-            while (!stop.isRequested())
-            {
-                supervisor.poll(System.nanoTime());
-                if (!isAnnounced && supervisor.hasStarted())
-                {
-                    isAnnounced = true;
-                    announce(readyLine(plan, supervisor.names(false)), () -> peers.afterStart(new Output(log)::onProblem));
-                }
-                LockSupport.parkNanos(Supervisor.POLL_INTERVAL_NS);
-            }
-            log.add("up", "stopping the services");
-        }
-    }
-
-    /** Uses another thread, because the output and the check can block. */
-    private void announce(final String readyLine, final Runnable check)
-    {
-        Daemons.create("belay-ready", () ->
-        {
-            ServiceManager.notifyReady(System.getenv(), spec.commandLine().getErr());
-            spec.commandLine().getOut().println(readyLine + " pid=" + ProcessHandle.current().pid());
-            spec.commandLine().getOut().flush();
-            check.run();
-        }).start();
-    }
-
-    private static String readyLine(final ServicePlan plan, final List<String> failed)
-    {
-        return "READY up name=" + plan.name() + " services=" + plan.services().stream().map(PlannedService::name)
-            .filter((service) -> !failed.contains(service)).collect(Collectors.joining(",")) +
-            (failed.isEmpty() ? "" : " failed=" + String.join(",", failed)) + " dir=" + plan.directory() +
-            (null == plan.node() ? "" : " aeron.dir=" + plan.driverDirectory());
     }
 }

@@ -150,7 +150,7 @@ class SupervisorTest implements Supervisor.Listener
         pollUntil(supervisor::hasStarted);
         pollAfter(3600 * SECOND_NS);
 
-        assertEquals(List.of("redis"), supervisor.names(false));
+        assertEquals(List.of("redis"), supervisor.unreadyNames());
         assertEquals(1, pidsOf("redis").size());
         assertTrue(problems.get(0).contains("no password file. It stays stopped"), problems::toString);
     }
@@ -186,7 +186,7 @@ class SupervisorTest implements Supervisor.Listener
         supervise(RUNS, RUNS, RUNS);
         for (int i = 0; i < 3; i++)
         {
-            pollUntil(() -> supervisor.names(false).isEmpty());
+            pollUntil(() -> supervisor.unreadyNames().isEmpty());
             pollAfter(10 * SECOND_NS);
             kill("node");
             pollAfter(SECOND_NS / 4);

@@ -1,6 +1,7 @@
 package io.belay.cli.machine;
 
 import io.belay.cli.Belay;
+import io.belay.node.status.NodeMarkFile;
 import io.belay.system.CommandRun;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -149,5 +151,32 @@ class UpCommandTest
 
         assertFalse(environment.toString().contains("production"), environment::toString);
         assertEquals("-Xmx2g", environment.get("JAVA_OPTS").strip());
+    }
+
+    /** A port in use ends each start that has passed the check of the data directory. */
+    @Test
+    void shouldCheckWhoseDataTheDirectoryHasEvenIfForced() throws IOException
+    {
+        initOnLoopback();
+        final Path data = Files.createDirectory(directory.resolve("data"));
+        final Path mark = data.resolve(NodeMarkFile.FILE_NAME);
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+        {
+            final String busy = "-Dbelay.redis.listen=" + socket.getLocalPort();
+            NodeMarkFile.create(data, 2, "beta", 1, "", 0).close();
+            final CommandRun forced = up("--name", "alpha", busy, "--force");
+            final CommandRun adopted = up("--name", "alpha", busy, "--adopt-data");
+            Files.write(mark, new byte[0]);
+            final CommandRun incomplete = up("--name", "alpha", busy);
+            Files.delete(mark);
+            Files.createSymbolicLink(mark, mark);
+            final CommandRun unreadable = up("--name", "alpha", busy);
+
+            assertAll(
+                () -> assertTrue(forced.err().contains("has the data of node beta"), forced::err),
+                () -> assertTrue(adopted.err().contains("is in use"), adopted::err),
+                () -> assertTrue(incomplete.err().matches("(?s).*WARNING cannot check which node.*is in use.*"), incomplete::err),
+                () -> assertTrue(unreadable.err().matches("belay: cannot check which node.*--adopt-data\\R"), unreadable::err));
+        }
     }
 }
