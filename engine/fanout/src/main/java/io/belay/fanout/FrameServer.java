@@ -69,6 +69,12 @@ public final class FrameServer implements AutoCloseable
             ReaderStatusWriter.publishAtOtherServer(Path.of(streams.directoryName()), name, positions));
     }
 
+    /** Returns the name of the file that the server at a port locks in the media driver's directory. */
+    public static String lockName(final String port)
+    {
+        return "belay-reader-~serve-" + port + ".lock";
+    }
+
     /** Locks the port. The media driver would otherwise let several servers share it, and each of them would respond. */
     private static LivenessLocks.LockedFile lock(final Path directory, final String endpoint)
     {
@@ -76,7 +82,7 @@ public final class FrameServer implements AutoCloseable
         try
         {
             final LivenessLocks.LockedFile acquired =
-                ReaderStatusFile.LOCKS.tryLock(directory.resolve("belay-reader-~serve-" + port + ".lock"), LOCK_WAIT_NS);
+                ReaderStatusFile.LOCKS.tryLock(directory.resolve(lockName(port)), LOCK_WAIT_NS);
             if (null == acquired)
             {
                 throw new ReaderException(

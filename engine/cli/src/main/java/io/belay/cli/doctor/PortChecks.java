@@ -1,17 +1,16 @@
 package io.belay.cli.doctor;
 
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.belay.cli.common.PortState;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.Check;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.config.Endpoint;
 import io.belay.node.runtime.ConfiguredNode;
-import io.belay.transport.UdpPorts;
 
 /** Checks that the UDP ports of a local node are available. Each port is bound briefly, and nothing is sent. */
 final class PortChecks
@@ -65,7 +64,7 @@ final class PortChecks
             return Check.unknown(name, EXPECTED, "the host of " + endpoint + " cannot be resolved");
         }
 
-        if (!UdpPorts.isFree(new InetSocketAddress(address, 0)))
+        if (!PortState.isLocal(address))
         {
             return Check.of(name, "not a local address", EXPECTED).failure(
                 endpoint + ": the address is not assigned to this machine", "use an address that 'ip address' lists, or set " +
@@ -73,7 +72,7 @@ final class PortChecks
         }
 
         final int port = IntStream.range(endpoint.port(), endpoint.port() + count)
-            .filter((each) -> !UdpPorts.isFree(new InetSocketAddress(address, each))).findFirst().orElse(0);
+            .filter((each) -> PortState.FREE != PortState.ofUdp(address, each)).findFirst().orElse(0);
         if (0 == port || (isRunning && expectedListener.isEmpty()))
         {
             return Check.of(name, endpoint.port() + (0 == port ? " free" : " used by node"), EXPECTED);

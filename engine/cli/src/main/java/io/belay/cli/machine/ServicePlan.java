@@ -1,6 +1,7 @@
 package io.belay.cli.machine;
 
 import io.aeron.CommonContext;
+import io.belay.cli.service.DriverCommand;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverSetting;
 import io.belay.node.CoordinatorConfig;
@@ -24,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,8 +36,6 @@ final class ServicePlan
     private static final String DRIVER_KEY = CommonContext.AERON_DIR_PROP_NAME;
     private static final String COORDINATOR_DIRECTORY_KEY = "belay.coordination.directory";
     private static final String METRICS_DEFAULT = "127.0.0.1:9464";
-    private static final Pattern DRIVER_KEYS =
-        Pattern.compile("aeron\\..*|belay\\.(link(\\..*)?|cpu\\.driver\\..*|compiler\\.priority|driver\\.(profile|offload))");
 
     private final String file;
     private final String name;
@@ -102,13 +100,14 @@ final class ServicePlan
     /** In a trial, several machines share a host. Each needs its own media driver and TCP ports. */
     private void separateFromFirstMachine(final int portOffset)
     {
-        if (!isSetForThisMachine(DRIVER_KEY))
+        final Settings inFile = Settings.load(List.of(Path.of(file)), Map.of(), new Properties());
+        if (!isSetForThisMachine(DRIVER_KEY, inFile))
         {
             override(DRIVER_KEY, Path.of(driverDirectory()) + "-" + name);
         }
 
         Stream.concat(Stream.of(metricsAddress()), redisAddress().stream())
-            .filter((address) -> 0 != address.port() && !isSetForThisMachine(address.key())).toList()
+            .filter((address) -> 0 != address.port() && !isSetForThisMachine(address.key(), inFile)).toList()
             .forEach((address) -> override(address.key(), address.host() + ":" + shifted(address.port(), portOffset)));
     }
 
@@ -120,9 +119,8 @@ final class ServicePlan
     }
 
     /** Returns whether a setting comes from an option, from the environment, or from a file that is only for this node. */
-    private boolean isSetForThisMachine(final String key)
+    private boolean isSetForThisMachine(final String key, final Settings inFile)
     {
-        final Settings inFile = Settings.load(List.of(Path.of(file)), Map.of(), new Properties());
         final DriverSetting setting = settings.inEffect().get(key);
         final DriverSetting fromFile = inFile.inEffect().get(key);
         if (overrides.containsKey(key) || (null != fromFile && inFile.has("belay.node")))
@@ -160,7 +158,7 @@ final class ServicePlan
     private void add(final MachineService kind, final List<Endpoint> addresses, final String... command)
     {
         final Stream<String> defines = overrides.keySet().stream()
-            .filter((key) -> MachineService.DRIVER == kind ? DRIVER_KEYS.matcher(key).matches() : MachineService.SERVE != kind)
+            .filter((key) -> MachineService.DRIVER == kind ? DriverCommand.reads(key) : MachineService.SERVE != kind)
             .map((key) -> "-D" + key + "=" + overrides.get(key));
         services.add(
             new PlannedService(kind, kind.label(), name, Stream.concat(Stream.of(command), defines).toList(), addresses));

@@ -1,5 +1,6 @@
 package io.belay.cli.machine;
 
+import io.belay.cli.common.PortState;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
@@ -9,11 +10,9 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.internal.MachineService;
 import io.belay.node.status.NodeMarkFile;
-import io.belay.transport.UdpPorts;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,13 +56,15 @@ final class StartChecks
             return; // The name may only be late, which the service decides.
         }
 
-        if (!isLocal(endpoint.host()))
+        final PortState state = service.usesTcp() ?
+            PortState.ofTcp(address.getAddress(), endpoint.port()) : PortState.ofUdp(address.getAddress(), endpoint.port());
+        if (PortState.NOT_LOCAL == state)
         {
             throw new IOException(endpoint.host() + " (" + endpoint.key() + ") is not an address of this host: run " +
                 service.machine() + " on its own machine, or correct the name or the address");
         }
 
-        if (!(service.usesTcp() ? isTcpPortFree(address) : UdpPorts.isFree(address)))
+        if (PortState.IN_USE == state)
         {
             throw new IOException((service.usesTcp() ? "TCP" : "UDP") + " port " + endpoint.value() + " of the service " +
                 service.name() + " is in use, or this user may not bind it: stop the program that 'ss -lntup' shows there, or " +
@@ -103,20 +104,7 @@ final class StartChecks
     {
         final InetSocketAddress address = new InetSocketAddress(host, 0);
 
-        return !address.isUnresolved() && UdpPorts.isFree(address);
-    }
-
-    private static boolean isTcpPortFree(final InetSocketAddress address)
-    {
-        try (ServerSocket socket = new ServerSocket())
-        {
-            socket.bind(address);
-            return true;
-        }
-        catch (final IOException ex)
-        {
-            return false;
-        }
+        return !address.isUnresolved() && PortState.isLocal(address.getAddress());
     }
 
     /** Requires that a directory is writable, or can be created. */

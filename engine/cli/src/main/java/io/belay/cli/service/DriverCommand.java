@@ -63,6 +63,8 @@ import picocli.CommandLine.Spec;
 public final class DriverCommand implements Callable<Integer>
 {
     private static final String PROFILE_KEY = "belay.driver.profile";
+    private static final List<String> BELAY_KEYS =
+        Stream.of(LinkConfig.KEYS, DriverScheduling.KEYS, List.of(DriverLaunch.OFFLOAD_KEY)).flatMap(List::stream).toList();
 
     @Parameters(
         arity = "0..*",
@@ -114,6 +116,12 @@ public final class DriverCommand implements Callable<Integer>
 
     @Spec
     private CommandSpec spec;
+
+    /** Returns whether a setting is one of the driver's. */
+    public static boolean reads(final String key)
+    {
+        return key.startsWith("aeron.") || PROFILE_KEY.equals(key) || BELAY_KEYS.contains(key);
+    }
 
     @Override
     public Integer call()
@@ -170,8 +178,7 @@ public final class DriverCommand implements Callable<Integer>
                 CommonContext.AERON_DIR_PROP_NAME, directoryFromEnvironment, "environment variable BELAY_AERON_DIR");
         }
 
-        for (final String key : Stream.of(LinkConfig.KEYS, DriverScheduling.KEYS, List.of(DriverLaunch.OFFLOAD_KEY))
-            .flatMap(List::stream).toList())
+        for (final String key : BELAY_KEYS)
         {
             final String variable = LinkConfig.variableOf(key);
             if (null != System.getenv(variable))

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
+import io.belay.node.internal.ServiceProbe;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.server.Server;
 import io.belay.support.lock.LivenessLocks;
@@ -30,7 +31,7 @@ public final class RedisStatusFile implements AutoCloseable
     static final long SILENCE_MAX_MS = 10_000;
 
     private static final LivenessLocks LOCKS = new LivenessLocks();
-    private static final String PREFIX = "belay-redis-";
+    private static final String PREFIX = ServiceProbe.REDIS_PREFIX;
     private static final String LOCK = ".lock";
     private static final String STATUS = ".status";
     private static final String RESPONDED = "RESPONDED_MS";

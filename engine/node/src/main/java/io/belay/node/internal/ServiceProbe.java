@@ -1,5 +1,7 @@
 package io.belay.node.internal;
 
+import io.belay.fanout.FrameServer;
+import io.belay.kv.wire.StoreStreams;
 import io.belay.support.lock.LivenessLocks;
 
 import java.io.IOException;
@@ -22,6 +24,9 @@ public record ServiceProbe(String node, Path driverDirectory)
 {
     /** The file that the metrics exporter locks in the media driver's directory. */
     public static final String METRICS_LOCK = "belay-metrics.lock";
+
+    /** The start of the names of a Redis gateway's files there. */
+    public static final String REDIS_PREFIX = "belay-redis-";
 
     /** The problem of a service that is known to be stopped. With any other problem, its state is unknown. */
     public static final String STOPPED = "is not running";
@@ -72,11 +77,11 @@ public record ServiceProbe(String node, Path driverDirectory)
     {
         return switch (service)
         {
-            case KV -> isAnyLocked("belay-kv-*@" + node + ".lock");
+            case KV -> isAnyLocked(StoreStreams.lockGlob(node));
             // In earlier releases, only the reader of that process has a lock.
             case FILES -> isAnyLocked(filesLock(node)) || isAnyLocked("belay-reader-files-" + node + ".lock");
-            case SERVE -> isAnyLocked("belay-reader-~serve-*.lock");
-            case REDIS -> isAnyLocked("belay-redis-*.lock");
+            case SERVE -> isAnyLocked(FrameServer.lockName("*"));
+            case REDIS -> isAnyLocked(REDIS_PREFIX + "*.lock");
             case METRICS -> isAnyLocked(METRICS_LOCK);
             default -> throw new IllegalArgumentException(service.label() + " is not a service beside a node");
         };

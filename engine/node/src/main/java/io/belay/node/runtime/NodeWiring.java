@@ -307,11 +307,11 @@ public final class NodeWiring implements AutoCloseable
         final ReplicaListCache replicas =
             new ReplicaListCache(Path.of(aeronStreams.directoryName()), config.self().name(), nanoClock);
         final ServiceProbe services = new ServiceProbe(config.self().name(), Path.of(aeronStreams.directoryName()));
+        final Map<String, String> settingDigests = ConfiguredNode.settingDigests(config);
         final CommandRegistry commands = wireCommands(eventLog);
         startAll(new NodeReportAgent(config.self().name(), aeronStreams, reportRequests, () -> links.secrets(aeronStreams),
             (target) -> NodeReport.encode(target, mark, gauges, table, coldTier.get(), replicas.json(), tasks.problems(),
-                new MachineReport(
-                    services.problems(config.services()), config.requiresServices(), ConfiguredNode.settingDigests(config)))),
+                new MachineReport(services.problems(config.services()), config.requiresServices(), settingDigests))),
             eventLog);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,

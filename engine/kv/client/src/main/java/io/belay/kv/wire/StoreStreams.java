@@ -16,6 +16,7 @@ public final class StoreStreams
     /** The maximum bytes of keys and values in a page. A longer value is sent in parts. */
     public static final int PAGE_BYTES = 48 << 10;
 
+    private static final String STORE_PREFIX = "belay-kv-";
     private static final String SUFFIX = ".lock";
 
     private StoreStreams()
@@ -44,7 +45,13 @@ public final class StoreStreams
      */
     public static Path lockFile(final Path driverDirectory, final String shardName, final String node)
     {
-        return driverDirectory.resolve((isName(shardName) ? "belay-kv-" : "belay-shard-") + shardName + '@' + node + SUFFIX);
+        return driverDirectory.resolve((isName(shardName) ? STORE_PREFIX : "belay-shard-") + shardName + '@' + node + SUFFIX);
+    }
+
+    /** Returns a glob for the names of the {@linkplain #lockFile lock files} of all stores at a node. */
+    public static String lockGlob(final String node)
+    {
+        return STORE_PREFIX + "*@" + node + SUFFIX;
     }
 
     /** Returns, by store name, the nodes of the replicas that have registered with a media driver. Some may have exited. */
@@ -55,9 +62,9 @@ public final class StoreStreams
         for (final String name : null == names ? new String[0] : names)
         {
             final int at = name.indexOf('@');
-            if (name.startsWith("belay-kv-") && name.endsWith(SUFFIX) && at > 0)
+            if (name.startsWith(STORE_PREFIX) && name.endsWith(SUFFIX) && at > 0)
             {
-                nodes.computeIfAbsent(name.substring("belay-kv-".length(), at), (store) -> new ArrayList<>())
+                nodes.computeIfAbsent(name.substring(STORE_PREFIX.length(), at), (store) -> new ArrayList<>())
                     .add(name.substring(at + 1, name.length() - SUFFIX.length()));
             }
         }
