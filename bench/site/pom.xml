@@ -31,13 +31,6 @@
         <!-- target/site contains belay-site.jar and its lib directory, and is run in place. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- SiteTest runs that directory, so it is assembled before the tests. -->
-            <id>default-jar</id>
-            <phase>process-classes</phase>
-          </execution>
-        </executions>
         <configuration>
           <outputDirectory>${project.build.directory}/site</outputDirectory>
           <finalName>belay-site</finalName>
@@ -61,7 +54,7 @@
         <executions>
           <execution>
             <id>assemble</id>
-            <phase>process-classes</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -73,7 +66,7 @@
           </execution>
           <execution>
             <id>s3proxy</id>
-            <phase>process-classes</phase>
+            <phase>package</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -83,6 +76,17 @@
               <stripVersion>true</stripVersion>
               <stripClassifier>true</stripClassifier>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- SiteTest runs the assembled directory. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>integration-test</phase>
           </execution>
         </executions>
       </plugin>
