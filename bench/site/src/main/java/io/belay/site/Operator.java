@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,8 +28,9 @@ final class Operator
     private final Monitor monitor;
     private final Timeline timeline;
     private final SplittableRandom random;
+    private final Map<Event, Integer> counts = new EnumMap<>(Event.class);
+    private final Map<Event, Integer> firstMachines = new EnumMap<>(Event.class);
     private Event current;
-    private boolean isRangeMoved;
 
     Operator(final Site site, final Monitor monitor, final Timeline timeline, final long seed)
     {
@@ -46,18 +49,31 @@ final class Operator
             case UPGRADE_APPLICATION -> upgradeApplication();
             case STOP_APPLICATION -> stopApplication();
             case ROLL_MACHINES -> rollMachines();
-            case KILL_MACHINE -> killMachine(oneOf(site.machines()));
-            case REPLACE_DISK -> replaceDisk(oneOf(site.machines()));
-            case FILL_DISK -> fillDisk(oneOf(site.nodes()));
-            case DAMAGE_FILE -> damageFile(oneOf(site.pair()));
-            case PARTITION_LINK -> partition(oneOf(site.nodes()));
-            case SET_CLOCK -> setClock(oneOf(site.machines()), oneOf(List.of(CLOCK_ERROR_S, -CLOCK_ERROR_S)));
+            case KILL_MACHINE -> killMachine(inTurn(site.machines()));
+            case REPLACE_DISK -> replaceDisk(inTurn(site.machines()));
+            case FILL_DISK -> fillDisk(inTurn(site.nodes()));
+            case DAMAGE_FILE -> damageFile(inTurn(site.pair()));
+            case PARTITION_LINK -> partition(inTurn(site.nodes()));
+            case SET_CLOCK -> setClock(inTurn(site.machines()), 0 == count() % 2 ? CLOCK_ERROR_S : -CLOCK_ERROR_S);
             case ROTATE_SECRET -> rotateSecret();
             case MOVE_RANGE -> moveRange();
             case STOP_S3 -> stopS3();
         }
 
+        counts.merge(event, 1, Integer::sum);
         monitor.awaitRecovery();
+    }
+
+    /** Returns how often the current event has occurred before. */
+    private int count()
+    {
+        return counts.getOrDefault(current, 0);
+    }
+
+    /** An event hits one of the pair first, and every machine before it hits one again. */
+    private Machine inTurn(final List<Machine> machines)
+    {
+        return machines.get((firstMachines.computeIfAbsent(current, (event) -> random.nextInt(2)) + count()) % machines.size());
     }
 
     private <T> T oneOf(final List<T> choices)
@@ -242,10 +258,9 @@ final class Operator
     private void moveRange() throws IOException, InterruptedException
     {
         final Machine machine = oneOf(site.nodes());
-        final String command = isRangeMoved ? "merge" : "split";
+        final String command = 0 == count() % 2 ? "split" : "merge";
         announce(command + " in the middle of the busiest accounts, from " + machine.name());
         machine.shell().belay("kv", command, Transfer.accountKey(85));
-        isRangeMoved = !isRangeMoved;
     }
 
     private void stopS3() throws IOException, InterruptedException
