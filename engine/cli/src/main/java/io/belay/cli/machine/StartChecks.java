@@ -1,5 +1,6 @@
 package io.belay.cli.machine;
 
+import io.belay.cli.common.PortState;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.SecretFile;
@@ -9,12 +10,9 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.internal.MachineService;
 import io.belay.node.status.NodeMarkFile;
-import io.belay.transport.UdpPorts;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,13 +56,15 @@ final class StartChecks
             return; // The name may only be late, which the service decides.
         }
 
-        if (!isLocal(endpoint.host()))
+        final PortState state = service.usesTcp() ?
+            PortState.ofTcp(address.getAddress(), endpoint.port()) : PortState.ofUdp(address.getAddress(), endpoint.port());
+        if (PortState.NOT_LOCAL == state)
         {
             throw new IOException(endpoint.host() + " (" + endpoint.key() + ") is not an address of this host: run " +
                 service.machine() + " on its own machine, or correct the name or the address");
         }
 
-        if (!(service.usesTcp() ? isTcpPortFree(address) : UdpPorts.isFree(address)))
+        if (PortState.IN_USE == state)
         {
             throw new IOException((service.usesTcp() ? "TCP" : "UDP") + " port " + endpoint.value() + " of the service " +
                 service.name() + " is in use, or this user may not bind it: stop the program that 'ss -lntup' shows there, or " +
@@ -104,20 +104,7 @@ final class StartChecks
     {
         final InetSocketAddress address = new InetSocketAddress(host, 0);
 
-        return !address.isUnresolved() && UdpPorts.isFree(address);
-    }
-
-    private static boolean isTcpPortFree(final InetSocketAddress address)
-    {
-        try (ServerSocket socket = new ServerSocket())
-        {
-            socket.bind(address);
-            return true;
-        }
-        catch (final IOException ex)
-        {
-            return false;
-        }
+        return !address.isUnresolved() && PortState.isLocal(address.getAddress());
     }
 
     /** Requires that a directory is writable, or can be created. */
@@ -137,19 +124,33 @@ final class StartChecks
     }
 
     /** Requires that no other node has last run in a machine's data directory. */
-    static void requireOwnData(final ServicePlan plan) throws IOException
+    static void requireOwnData(final ServicePlan plan, final Consumer<String> log) throws IOException
     {
+        final Path file = plan.directory().resolve(NodeMarkFile.FILE_NAME);
+        final String unknown = "cannot check which node has used " + plan.directory() + ": ";
+        if (Files.notExists(file))
+        {
+            return;
+        }
+
+        if (!Files.isRegularFile(file) || !Files.isReadable(file))
+        {
+            throw new IOException(unknown + "this user cannot read " + file + ". Make it readable, or if the data is that of " +
+                plan.name() + ", add --adopt-data");
+        }
+
         try (NodeMarkFile mark = NodeMarkFile.open(plan.directory()))
         {
             if (!plan.name().equals(mark.nodeName()))
             {
                 throw new IOException(plan.directory() + " has the data of node " + mark.nodeName() + ", not of " + plan.name() +
-                    ": correct --name or --dir. If you have renamed the node or moved its data on purpose, add --force");
+                    ": correct --name or --dir. If you have renamed the node or moved its data on purpose, add --adopt-data");
             }
         }
-        catch (final ConfigException | IllegalStateException | UncheckedIOException ignore)
+        catch (final ConfigException ex)
         {
-            // No node has run there, or a crash has left the file incomplete. The node writes it again.
+            // The file is not fsynced, so a power cut can leave it incomplete. That must not prevent an unattended restart.
+            log.accept("WARNING " + unknown + ex.getMessage());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.belay.node.internal;
 
+import io.belay.fanout.FrameServer;
+import io.belay.kv.wire.StoreStreams;
 import io.belay.support.lock.LivenessLocks;
 
 import java.io.IOException;
@@ -9,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +24,12 @@ public record ServiceProbe(String node, Path driverDirectory)
 {
     /** The file that the metrics exporter locks in the media driver's directory. */
     public static final String METRICS_LOCK = "belay-metrics.lock";
+
+    /** The start of the names of a Redis gateway's files there. */
+    public static final String REDIS_PREFIX = "belay-redis-";
+
+    /** The problem of a service that is known to be stopped. With any other problem, its state is unknown. */
+    public static final String STOPPED = "is not running";
 
     private static final LivenessLocks LOCKS = new LivenessLocks();
 
@@ -39,7 +49,7 @@ public record ServiceProbe(String node, Path driverDirectory)
             {
                 if (!isRunning(MachineService.of(service)))
                 {
-                    problems.put(service, "is not running");
+                    problems.put(service, STOPPED);
                 }
             }
             catch (final IOException | DirectoryIteratorException ex)
@@ -51,15 +61,27 @@ public record ServiceProbe(String node, Path driverDirectory)
         return problems;
     }
 
+    /** Returns the services among some {@link #problems} that are known to be stopped. */
+    public static List<String> stopped(final Map<String, String> problems)
+    {
+        return problems.keySet().stream().filter((service) -> STOPPED.equals(problems.get(service))).toList();
+    }
+
+    /** Returns the services among some {@link #problems} that could not be checked. */
+    public static List<String> unknown(final Map<String, String> problems)
+    {
+        return problems.keySet().stream().filter((service) -> !STOPPED.equals(problems.get(service))).toList();
+    }
+
     private boolean isRunning(final MachineService service) throws IOException
     {
         return switch (service)
         {
-            case KV -> isAnyLocked("belay-kv-*@" + node + ".lock");
+            case KV -> isAnyLocked(StoreStreams.lockGlob(node));
             // In earlier releases, only the reader of that process has a lock.
             case FILES -> isAnyLocked(filesLock(node)) || isAnyLocked("belay-reader-files-" + node + ".lock");
-            case SERVE -> isAnyLocked("belay-reader-~serve-*.lock");
-            case REDIS -> isAnyLocked("belay-redis-*.lock");
+            case SERVE -> isAnyLocked(FrameServer.lockName("*"));
+            case REDIS -> isAnyLocked(REDIS_PREFIX + "*.lock");
             case METRICS -> isAnyLocked(METRICS_LOCK);
             default -> throw new IllegalArgumentException(service.label() + " is not a service beside a node");
         };
