@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.zip.CRC32C;
 
 import io.belay.kv.state.CorruptStoreException;
@@ -58,10 +59,43 @@ final class Checkpoint
         return (int)crc.getValue();
     }
 
-    /** Stores a checkpoint durably. The data file must have been fsynced first. */
+    /**
+     * Stores a checkpoint durably. The data file must have been fsynced first. The replaced file is kept for the next checkpoint,
+     * which then needs no free space.
+     */
     static void store(final Path directory, final byte[] checkpoint) throws IOException
     {
-        DurableFiles.replace(directory.resolve(FILE), ".next", checkpoint);
+        final Path current = directory.resolve(FILE);
+        final Path next = directory.resolve(FILE + ".next");
+        final Path replaced = directory.resolve(FILE + ".old");
+        try (RandomAccessFile file = new RandomAccessFile(next.toFile(), "rw"))
+        {
+            file.write(checkpoint);
+            file.setLength(checkpoint.length);
+            file.getFD().sync();
+        }
+
+        Files.deleteIfExists(replaced); // After a crash, it may be a second name of the current file.
+        final boolean isKept = tryLink(replaced, current);
+        Files.move(next, current, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.fsync(directory);
+        if (isKept)
+        {
+            Files.move(replaced, next, StandardCopyOption.ATOMIC_MOVE);
+        }
+    }
+
+    private static boolean tryLink(final Path link, final Path existing)
+    {
+        try
+        {
+            Files.createLink(link, existing);
+            return true;
+        }
+        catch (final IOException ex)
+        {
+            return false; // This is the first checkpoint, or the file system has no hard links.
+        }
     }
 
     /** Deletes the checkpoint durably, which invalidates the data file. */

@@ -220,12 +220,36 @@ class LmdbStoreTest
     void shouldRefuseCommitsAfterFsyncFailure() throws IOException
     {
         final String stored = commitAll("a");
+        Files.deleteIfExists(directory.resolve("checkpoint.next"));
         final Path obstacle = Files.createDirectory(directory.resolve("checkpoint.next"));
         commitAll("b");
 
         assertThrows(UncheckedIOException.class, file::mayCommit);
         Files.delete(obstacle);
         assertThrows(UncheckedIOException.class, file::commit);
+        assertEquals(stored, afterPowerLoss());
+    }
+
+    @Test
+    void shouldStoreCheckpointsWithoutANewFileSoThatAFullDiskDoesNotStopThem() throws IOException
+    {
+        commitAll("a");
+        final Path first = Files.createLink(image.resolve("first"), directory.resolve("checkpoint"));
+        commitAll("b");
+        final String stored = commitAll("c");
+
+        assertTrue(Files.isSameFile(first, directory.resolve("checkpoint")));
+        assertEquals(stored, afterPowerLoss());
+    }
+
+    @Test
+    void shouldNeverOverwriteTheCurrentCheckpointAfterACrashLeftItWithTwoNames() throws IOException
+    {
+        commitAll("a");
+        Files.createLink(directory.resolve("checkpoint.old"), directory.resolve("checkpoint"));
+        final String stored = commitAll("b");
+
+        assertFalse(Files.isSameFile(directory.resolve("checkpoint.next"), directory.resolve("checkpoint")));
         assertEquals(stored, afterPowerLoss());
     }
 
