@@ -141,6 +141,11 @@ final class RoleGate
 
             final Session requests = requestsByReply.get(keyOf(frame));
 
+            if (null == requests && ClientStreams.carriesReplies(streamId(frame)))
+            {
+                return isOwn(secret); // A client acknowledges replies for some seconds after the server has closed their stream.
+            }
+
             return isOwn(secret) || (null != requests && requests.belongsTo(secret)) || refuse(secret, streamId(frame));
         }
 

@@ -40,7 +40,9 @@ class RoleGateTest
     private Keyring keyring = keyring(NODE, RISK, NEXT_RISK, AUDIT);
     private long nowNs;
     private final DatagramEncryptor datagramEncryptor = new DatagramEncryptor(() -> keyring, () -> 0);
-    private final RoleGate gate = new RoleGate(() -> keyring, new RequestSessions(() -> nowNs, TIMEOUT_NS), (secret, id) -> {});
+    private int refusalCount;
+    private final RoleGate gate =
+        new RoleGate(() -> keyring, new RequestSessions(() -> nowNs, TIMEOUT_NS), (secret, id) -> refusalCount++);
     private final RoleGate.Publications publications = gate.new Publications();
 
     private static Secret secret(final String text, final Role role, final String name)
@@ -130,6 +132,18 @@ class RoleGateTest
         assertFalse(admitsFeedback(AUDIT, REPLY_SESSION, FRAMES));
         assertTrue(admitsFeedback(RISK, REPLY_SESSION, FRAMES));
         assertRepliesWith(RISK);
+    }
+
+    @Test
+    void shouldNotBlameAClientForAcknowledgingAStreamThatWasClosed()
+    {
+        openSession(RISK);
+        publications.onRemoved(REPLY_SESSION, FRAMES);
+
+        assertFalse(admitsFeedback(RISK, REPLY_SESSION, FRAMES));
+        assertEquals(0, refusalCount);
+        assertFalse(admitsFeedback(RISK, REPLY_SESSION, WAL));
+        assertEquals(1, refusalCount);
     }
 
     @Test
