@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
+import io.belay.support.file.DurableFiles;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -81,6 +82,7 @@ public final class NodeMarkFile implements AutoCloseable
         mark.buffer.putIntRelease(0, VERSION);
         try
         {
+            DurableFiles.fsync(unfinished); // After a power cut, the file must still say whose data this is.
             Files.move(unfinished, directory.resolve(FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
         }
         catch (final IOException ex)
