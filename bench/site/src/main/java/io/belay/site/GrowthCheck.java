@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
 final class GrowthCheck
 {
     private static final int PARTS = 3;
+    /** For some minutes after a restart, a process still opens streams and fills its heap. */
+    private static final int SHORT_PERIOD_SECONDS = 180;
+    private static final int SHORT_PERIOD_FACTOR = 4;
 
     private GrowthCheck()
     {
@@ -28,6 +31,8 @@ final class GrowthCheck
             return List.of("the site was healthy too rarely to judge its resources");
         }
 
+        final double seconds = period.get(period.size() - 1).time() - period.get(0).time();
+        final int factor = seconds < SHORT_PERIOD_SECONDS ? SHORT_PERIOD_FACTOR : 1;
         final List<String> failures = new ArrayList<>();
         healthy.get(healthy.size() - 1).values().forEach((resource, last) -> last.keySet().forEach((name) ->
         {
@@ -35,7 +40,8 @@ final class GrowthCheck
                 .filter(Objects::nonNull).toList();
             final long[] medians = IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part)).toArray();
             final long rise = medians[2] - medians[0];
-            if (rise > resource.tolerance && 4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
+            if (rise > (long)factor * resource.tolerance &&
+                4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
             {
                 failures.add(name + " keeps using more " + resource.text + ": " + Arrays.toString(medians));
             }

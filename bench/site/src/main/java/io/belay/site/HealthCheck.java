@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares the reported health with what the workloads have experienced. */
@@ -13,6 +14,9 @@ final class HealthCheck
 {
     /** A workload that completes nothing for this many seconds has an outage. */
     static final int OUTAGE_SECONDS = 20;
+
+    /** A pause of the real machine can delay a response or cause an election, which the status rightly shows for a moment. */
+    private static final int BRIEF_SAMPLES_MAX = 5;
 
     private HealthCheck()
     {
@@ -69,7 +73,10 @@ final class HealthCheck
     /** Describes the problems that were reported in a period without events. */
     static List<String> falseAlarms(final List<Sample> samples)
     {
-        return samples.stream().filter((sample) -> !sample.isFullyHealthy()).limit(1)
+        return IntStream.range(0, samples.size())
+            .filter((i) -> samples.get(i).hasAlert() ||
+                (i >= BRIEF_SAMPLES_MAX && samples.subList(i - BRIEF_SAMPLES_MAX, i + 1).stream().noneMatch(Sample::isWell)))
+            .limit(1).mapToObj(samples::get)
             .map((sample) -> "without an event, " + sample.healthText() + " at " + Timeline.clockText(sample.time())).toList();
     }
 }

@@ -8,6 +8,7 @@ import io.belay.support.child.ChildProcess;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +74,15 @@ final class Machine
         return host().resolve(dataDirectory().resolve("journal"));
     }
 
-    void setClockOffset(final int seconds)
+    void setClockOffset(final int seconds) throws IOException
     {
         clock.clockOffsetNs(TimeUnit.SECONDS.toNanos(seconds));
+        final long earliest = Instant.now().getEpochSecond() + seconds;
+        final long shown = Long.parseLong(shell.run("date", "+%s"));
+        if (shown < earliest || shown > Instant.now().getEpochSecond() + seconds)
+        {
+            throw new IOException("the clock of " + name() + " could not be set: LD_PRELOAD has no effect");
+        }
     }
 
     /** Adds or replaces a program that starts with the machine. */

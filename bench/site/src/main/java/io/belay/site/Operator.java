@@ -218,7 +218,7 @@ final class Operator
         site.healNetwork();
     }
 
-    private void setClock(final Machine machine, final int seconds) throws InterruptedException
+    private void setClock(final Machine machine, final int seconds) throws IOException, InterruptedException
     {
         announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for 15 s");
         machine.setClockOffset(seconds);

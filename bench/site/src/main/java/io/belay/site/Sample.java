@@ -41,9 +41,9 @@ record Sample(
         return alerts.stream().anyMatch((alert) -> !ENVIRONMENT.contains(alert) && !EARLIER_EVENTS.contains(alert));
     }
 
-    boolean isFullyHealthy()
+    boolean hasAlert()
     {
-        return isWell() && ENVIRONMENT.containsAll(alerts);
+        return !ENVIRONMENT.containsAll(alerts);
     }
 
     String healthText()

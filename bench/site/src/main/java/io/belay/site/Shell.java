@@ -87,6 +87,12 @@ final class Shell
             host.command(Stream.concat(prefix.stream(), program.stream()).toList()), "READY", null, listener);
     }
 
+    /** Runs a system program that must succeed, and returns its output. */
+    String run(final String... program)
+    {
+        return host.run("exec \"$@\"", Stream.concat(prefix.stream(), Stream.of(program)).toArray());
+    }
+
     /** Runs a {@code belay} command that must succeed, and returns its output. */
     String belay(final String... arguments) throws IOException, InterruptedException
     {

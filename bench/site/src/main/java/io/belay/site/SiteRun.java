@@ -142,7 +142,7 @@ final class SiteRun
     private void runWithoutEvents(final long seconds) throws IOException, InterruptedException
     {
         timeline.begin("no-events", "only the load, for " + seconds + " s");
-        Wait.require(() -> monitor.latest().isFullyHealthy(), () -> monitor.latest().healthText());
+        Wait.require(() -> !monitor.latest().hasAlert(), () -> monitor.latest().healthText());
         final double start = timeline.now();
         TimeUnit.SECONDS.sleep(seconds);
         timeline.failAll(Check.HEALTH, HealthCheck.falseAlarms(timeline.samplesSince(start)));
@@ -204,6 +204,7 @@ final class SiteRun
         final Machine first = site.machines().get(0);
         first.stopProgram(Trader.PROGRAM);
         startLoad(checked.reader().positions());
+        TimeUnit.SECONDS.sleep(SiteSetup.BACKUP_INTERVAL_SECONDS); // The backup promises to have the checked writes by then.
         site.office().belay("files", "check", "--deep");
         monitor.watch(null);
         load.abandon();

@@ -21,6 +21,7 @@ final class SiteSetup
     /** The markets of the workloads. The first two machines store them. */
     static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
     static final String STORE = "bank";
+    static final int BACKUP_INTERVAL_SECONDS = 10;
 
     static final int STORE_PORT = 20_130;
     static final int READER_PORT = 20_131;
@@ -63,7 +64,6 @@ final class SiteSetup
         journal.retention.bytes=24m
         journal.scrub.interval=45s
         readers.keep.bytes=64m
-        files.cold.interval=10s
         files.cold.keep=5m
         kv.bank.size=64m
         kv.bank.history=5m
@@ -90,7 +90,8 @@ final class SiteSetup
         office.writeConfigFile("redis-users", "default read-write " + REDIS_PASSWORD + "\n");
         final List<String> init = new ArrayList<>(List.of("init", "--out", office.configFile("").toString(),
             "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--shards", "3", "--redis",
-            "--readers", "--files", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
+            "--readers", "--files", "-Dbelay.files.cold.interval=" + BACKUP_INTERVAL_SECONDS + "s",
+            "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
         machines.forEach((machine) -> init.add(
             (site.nodes().contains(machine) ? "" : "--coordinator=") + machine.name() + "=" + machine.host().address()));
         (SITE_SETTINGS + (site.nodes().size() > 2 ? SHARDS_ON_THREE_NODES : SHARDS_ON_TWO_NODES) + SHORT_SETTINGS +

@@ -24,7 +24,7 @@ class GrowthCheckTest
     private static List<String> check(final Usage.Resource resource, final boolean isHealthy, final IntToLongFunction amount)
     {
         return GrowthCheck.growingResources(IntStream.range(0, 90)
-            .mapToObj((time) -> new Usage(time, isHealthy, Map.of(resource, Map.of("alpha", amount.applyAsLong(time)))))
+            .mapToObj((time) -> new Usage(5.0 * time, isHealthy, Map.of(resource, Map.of("alpha", amount.applyAsLong(time)))))
             .toList());
     }
 
