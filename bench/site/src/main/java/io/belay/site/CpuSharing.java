@@ -81,7 +81,7 @@ final class CpuSharing
 
     private static void setTimerSlack(final long pid)
     {
-        final String[] threads = HAS_FEW_CORES ? new File("/proc/" + pid + "/task").list() : null;
+        final String[] threads = new File("/proc/" + pid + "/task").list();
         try
         {
             for (int i = 0; null != threads && i < threads.length; i++)

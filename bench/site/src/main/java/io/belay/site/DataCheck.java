@@ -70,6 +70,14 @@ final class DataCheck
                 frame.epoch(), frame.hlc(), frame.clientId(), frame.clientSequence(), frame.number(), frame.crc(), 0)).toList()));
     }
 
+    /** Checks that a journal does not begin after the frames that were written since a time. */
+    static List<String> retention(final String subject, final List<Frame> read, final List<Frame> stored, final long sinceMs)
+    {
+        return read.stream().takeWhile((frame) -> stored.isEmpty() || frame.txid() < stored.get(0).txid())
+            .filter((frame) -> (frame.hlc() >>> HLC_COUNTER_BITS) >= sinceMs).limit(1)
+            .map((frame) -> subject + " lacks txid " + frame.txid() + ", which is too young to have expired").toList();
+    }
+
     static List<String> trades(final long seed, final long orderCount, final List<EngineGateway.Received> replies,
         final List<Frame> log, final List<Trade> trades)
     {

@@ -74,8 +74,9 @@ final class HealthCheck
     static List<String> falseAlarms(final List<Sample> samples)
     {
         return IntStream.range(0, samples.size())
-            .filter((i) -> samples.get(i).hasAlert() ||
-                (i >= BRIEF_SAMPLES_MAX && samples.subList(i - BRIEF_SAMPLES_MAX, i + 1).stream().noneMatch(Sample::isWell)))
+            .filter((i) -> (samples.get(i).hasAlert() && !samples.get(i).alerts().contains(Sample.UNKNOWN)) ||
+                (i >= BRIEF_SAMPLES_MAX && samples.subList(i - BRIEF_SAMPLES_MAX, i + 1).stream()
+                    .allMatch((sample) -> !sample.isWell() || sample.hasAlert())))
             .limit(1).mapToObj(samples::get)
             .map((sample) -> "without an event, " + sample.healthText() + " at " + Timeline.clockText(sample.time())).toList();
     }

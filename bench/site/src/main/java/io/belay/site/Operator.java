@@ -22,6 +22,8 @@ final class Operator
 {
     private static final long ALERT_TIMEOUT_MS = 90_000;
     private static final int CLOCK_ERROR_S = 30;
+    /** Long enough for a stall to count as an outage. */
+    private static final int CLOCK_ERROR_DURATION_S = HealthCheck.OUTAGE_SECONDS + 5;
     private static final long DAMAGE_OFFSET = 2 << 20;
 
     private final Site site;
@@ -220,9 +222,9 @@ final class Operator
 
     private void setClock(final Machine machine, final int seconds) throws IOException, InterruptedException
     {
-        announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for 15 s");
+        announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for " + CLOCK_ERROR_DURATION_S + " s");
         machine.setClockOffset(seconds);
-        TimeUnit.SECONDS.sleep(15);
+        TimeUnit.SECONDS.sleep(CLOCK_ERROR_DURATION_S);
         machine.setClockOffset(0);
     }
 
@@ -265,9 +267,10 @@ final class Operator
 
     private void stopS3() throws IOException, InterruptedException
     {
-        announce("until the backup is reported as late");
+        announce("until the backup is reported as late or unknown");
         site.s3().stop();
-        expectOutage("BelayBackupOld");
+        // An uploader that has not listed the bucket since its start does not know the backup's age.
+        expectOutage("BelayBackupOld", "BelayBackupUnknown");
         site.s3().start();
     }
 

@@ -94,7 +94,11 @@ public final class SiteMain
         try (Network network = Network.create(directory, Network.Family.IPV4,
             Stream.concat(Site.MACHINES.stream(), Stream.of(Site.OFFICE)).toArray(String[]::new)))
         {
-            Daemons.create("cpu-sharing", new CpuSharing(timeline)::run).start();
+            if (CpuSharing.HAS_FEW_CORES)
+            {
+                Daemons.create("cpu-sharing", new CpuSharing(timeline)::run).start();
+            }
+
             network.host(Site.OFFICE).enter();
             new SiteRun(plan, new Site(network, plan.nodes(), installation, timeline), timeline).run(events);
         }

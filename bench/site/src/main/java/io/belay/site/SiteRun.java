@@ -191,8 +191,14 @@ final class SiteRun
         final Map<Long, List<Frame>> stored = JournalFrames.read(machine.journal(), 0).markets();
         for (final String market : SiteSetup.MARKETS)
         {
-            timeline.failAll(check, DataCheck.journal(
-                market + " on " + machine.name(), reader.frames(market), stored.getOrDefault(MarketId.of(market), List.of())));
+            final String subject = market + " on " + machine.name();
+            final List<Frame> frames = stored.getOrDefault(MarketId.of(market), List.of());
+            timeline.failAll(check, DataCheck.journal(subject, reader.frames(market), frames));
+            if (Check.REBUILD == check)
+            {
+                final long sinceMs = System.currentTimeMillis() - TimeUnit.SECONDS.toMillis(SiteSetup.BACKUP_KEEP_SECONDS);
+                timeline.failAll(check, DataCheck.retention(subject, reader.frames(market), frames, sinceMs));
+            }
         }
     }
 

@@ -22,6 +22,7 @@ final class SiteSetup
     static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
     static final String STORE = "bank";
     static final int BACKUP_INTERVAL_SECONDS = 10;
+    static final int BACKUP_KEEP_SECONDS = 300;
 
     static final int STORE_PORT = 20_130;
     static final int READER_PORT = 20_131;
@@ -64,7 +65,6 @@ final class SiteSetup
         journal.retention.bytes=24m
         journal.scrub.interval=45s
         readers.keep.bytes=64m
-        files.cold.keep=5m
         kv.bank.size=64m
         kv.bank.history=5m
         kv.bank.snapshot.interval=30s
@@ -91,7 +91,7 @@ final class SiteSetup
         final List<String> init = new ArrayList<>(List.of("init", "--out", office.configFile("").toString(),
             "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--shards", "3", "--redis",
             "--readers", "--files", "-Dbelay.files.cold.interval=" + BACKUP_INTERVAL_SECONDS + "s",
-            "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
+            "-Dbelay.files.cold.keep=" + BACKUP_KEEP_SECONDS + "s", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
         machines.forEach((machine) -> init.add(
             (site.nodes().contains(machine) ? "" : "--coordinator=") + machine.name() + "=" + machine.host().address()));
         (SITE_SETTINGS + (site.nodes().size() > 2 ? SHARDS_ON_THREE_NODES : SHARDS_ON_TWO_NODES) + SHORT_SETTINGS +

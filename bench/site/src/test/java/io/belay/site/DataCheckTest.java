@@ -64,6 +64,8 @@ class DataCheckTest
     {
         assertFails("has none", DataCheck.journal("a", FRAMES, List.of()));
         assertFails("has none", DataCheck.journal("a", FRAMES, List.of(frame(4, 4))));
+        assertFails("lacks txid 1", DataCheck.retention("a", FRAMES, FRAMES.subList(1, 3), 0));
+        assertEquals(List.of(), DataCheck.retention("a", FRAMES, FRAMES.subList(1, 3), 1));
         assertFails("2 instead of 3", DataCheck.journal("a", FRAMES, FRAMES.subList(0, 2)));
         assertFails("number 2 is", DataCheck.journal("a", FRAMES, List.of(frame(2, 2), frame(3, 8))));
         assertEquals(List.of(), DataCheck.journal("a", FRAMES, List.of(frame(3, 3), frame(4, 4))));

@@ -31,7 +31,7 @@ class QuickOptionTest
             .filter((command) -> null == command.getCommandSpec().findOption("--quick"))
             .map((command) -> command.getCommandName()).toList();
 
-        assertEquals(List.of("standby", "report", "check"), without);
+        assertEquals(List.of("standby", "site", "report", "check"), without);
     }
 
     @ParameterizedTest

@@ -126,6 +126,7 @@ class PagesTest
 
         final String messages = Files.readString(Repository.manual().resolve("reference/wire-protocol.md")) +
             Files.readString(Repository.manual().resolve("reference/file-formats.md"));
+        final String alerts = Files.readString(Repository.manual().resolve("reference/alerts.md"));
         final List<String> absent = new ArrayList<>();
         for (final Path text : texts)
         {
@@ -133,6 +134,7 @@ class PagesTest
             {
                 final Path source = sources.get(type.group(1) + ".java");
                 if (!NOT_TYPES.contains(type.group(1)) && !messages.contains(" | " + type.group(1) + " | ") &&
+                    !alerts.contains("| `" + type.group(1) + "` |") &&
                     (null == source || (null != type.group(2) && !Files.readString(source).contains(" " + type.group(2)))))
                 {
                     absent.add(root.relativize(text) + ": " + type.group(1));
