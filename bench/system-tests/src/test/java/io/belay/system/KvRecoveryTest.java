@@ -205,8 +205,8 @@ class KvRecoveryTest
             assertEquals("second", store.get("sent").text());
         }
 
-        assertTrue(process.output().contains("is waiting for its media driver"), process::output);
         assertEquals(143, process.terminate(), process::output);
+        assertTrue(process.output().contains("is waiting for its media driver"), process::output);
         final BelayStore store = cluster.stores().connect(STORE);
         assertEquals(timestamp, store.resend(command).timestamp());
         store.compact(Long.MAX_VALUE);

@@ -14,6 +14,7 @@ import io.belay.kv.state.Table;
 import io.belay.kv.state.UnknownFormatException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.support.file.DurableFiles;
+import io.belay.support.log.Loggers;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
@@ -115,6 +116,7 @@ final class StoreReplicaDirectory
         catch (final CorruptStoreException ex)
         {
             setAside("is corrupt: " + ex.getMessage());
+            Loggers.flush(); // Another corrupt replica can crash this process, and the message would not be repeated.
             store = openVerified();
         }
 
