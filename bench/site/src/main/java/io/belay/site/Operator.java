@@ -222,7 +222,8 @@ final class Operator
 
     private void setClock(final Machine machine, final int seconds) throws IOException, InterruptedException
     {
-        announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for " + CLOCK_ERROR_DURATION_S + " s");
+        announce(machine.name() + " is " + Math.abs(seconds) + " s " + (seconds > 0 ? "ahead" : "behind") + " for " +
+            CLOCK_ERROR_DURATION_S + " s");
         machine.setClockOffset(seconds);
         TimeUnit.SECONDS.sleep(CLOCK_ERROR_DURATION_S);
         machine.setClockOffset(0);

@@ -21,6 +21,9 @@ final class SiteSetup
     /** The markets of the workloads. The first two machines store them. */
     static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
     static final String STORE = "bank";
+    static final int SHARD_COUNT = 3;
+    /** This includes the market of the published files. */
+    static final int MARKET_COUNT = MARKETS.size() + SHARD_COUNT + 1;
     static final int BACKUP_INTERVAL_SECONDS = 10;
     static final int BACKUP_KEEP_SECONDS = 300;
 
@@ -89,7 +92,9 @@ final class SiteSetup
         office.writeConfigFile("s3-keys", S3Server.KEYS);
         office.writeConfigFile("redis-users", "default read-write " + REDIS_PASSWORD + "\n");
         final List<String> init = new ArrayList<>(List.of("init", "--out", office.configFile("").toString(),
-            "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--shards", "3", "--redis",
+            "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--redis",
+            "--shards=" + SHARD_COUNT,
+
             "--readers", "--files", "-Dbelay.files.cold.interval=" + BACKUP_INTERVAL_SECONDS + "s",
             "-Dbelay.files.cold.keep=" + BACKUP_KEEP_SECONDS + "s", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
         machines.forEach((machine) -> init.add(

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The resources that the site uses at one time.
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> values)
 {
     private static final int MIB_SHIFT = 20;
+    private static final long SEGMENT_BYTES_MAX = 64L << MIB_SHIFT;
 
     /** A resource, with the growth that counts as noise. */
     enum Resource
@@ -43,8 +45,8 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
         for (final Machine machine : site.machines())
         {
             machine.pids().forEach((name, pid) -> usage.addProcess(machine.name() + " " + name, pid));
-            usage.addFileSystem(Resource.DISK, machine, machine.dataDirectory());
-            usage.addFileSystem(Resource.SHARED_MEMORY, machine, Host.SHARED_MEMORY);
+            usage.addFileSystem(Resource.DISK, machine, machine.dataDirectory(), openSegmentBytes(machine));
+            usage.addFileSystem(Resource.SHARED_MEMORY, machine, Host.SHARED_MEMORY, 0);
         }
 
         // The remote clients run in this process, whose memory grows with the record of their writes.
@@ -66,12 +68,24 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
         }
     }
 
-    private void addFileSystem(final Resource resource, final Machine machine, final Path directory)
+    /**
+     * The uploader keeps each market's open segment in a file. That can grow for longer than the test runs, so it counts only
+     * beyond its limit.
+     */
+    private static long openSegmentBytes(final Machine machine)
+    {
+        final Path spools = machine.host().resolve(machine.dataDirectory().resolve("files/.belay/spools/upload"));
+
+        return Stream.ofNullable(spools.toFile().listFiles()).flatMap(Stream::of).limit(SiteSetup.MARKET_COUNT)
+            .mapToLong((file) -> Math.min(file.length(), SEGMENT_BYTES_MAX)).sum();
+    }
+
+    private void addFileSystem(final Resource resource, final Machine machine, final Path directory, final long ignoredBytes)
     {
         final File file = machine.host().resolve(directory).toFile();
         if (file.exists())
         {
-            add(resource, machine.name(), (file.getTotalSpace() - file.getFreeSpace()) >> MIB_SHIFT);
+            add(resource, machine.name(), (file.getTotalSpace() - file.getFreeSpace() - ignoredBytes) >> MIB_SHIFT);
         }
     }
 
