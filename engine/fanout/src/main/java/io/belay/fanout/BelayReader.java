@@ -518,6 +518,7 @@ public final class BelayReader implements AutoCloseable
     private void release()
     {
         CloseHelper.quietCloseAll(source, directory, driver);
+        ReaderStatusWriter.flushWarnings();
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.belay.support.lock.LivenessLocks;
 import io.belay.support.log.Loggers;
@@ -38,6 +39,7 @@ final class ReaderStatusWriter implements AutoCloseable
     private static final long LOCK_TIMEOUT_NS = 20_000_000;
     private static final int HLC_COUNTER_BITS = 16;
     private static final String AT_OTHER_SERVER = "reads at another server";
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
     private final Path file;
     private final LivenessLocks.LockedFile lock;
@@ -113,6 +115,16 @@ final class ReaderStatusWriter implements AutoCloseable
             Loggers.of(ReaderStatusWriter.class).log(WARNING, "reader '" + name +
                 "' cannot publish its position in " + file + ": " + cause + ". It is not monitored, and the node keeps no " +
                 "files for it. Check the free space and the permissions there");
+            HAS_WARNED.set(true);
+        }
+    }
+
+    /** Waits briefly for the log, but only if a reader has warned since the last call. Thread-safe. */
+    static void flushWarnings()
+    {
+        if (HAS_WARNED.getAndSet(false))
+        {
+            Loggers.flush();
         }
     }
 

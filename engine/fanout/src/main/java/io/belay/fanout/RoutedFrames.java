@@ -21,6 +21,8 @@ final class RoutedFrames
     private static final long GRACE_NS = 500_000_000L;
     private static final long SURVEY_TIMEOUT_NS = 2_000_000_000L;
     private static final long SURVEY_PAUSE_NS = 1_500_000_000L;
+    /** A survey does not time out before this many polls, because connecting, asking and receiving each take at least one. */
+    private static final int SURVEY_POLLS_MIN = 5;
 
     private final BelayReader.Context context;
     private final List<ServerConnection> servers;
@@ -36,6 +38,7 @@ final class RoutedFrames
     private boolean isVerified;
     /** Whether the start positions are final. No frame is delivered before that. */
     private boolean isPositioned;
+    private int surveyPollsLeft;
     private int turn;
     private long endedStartCount;
 
@@ -149,20 +152,23 @@ final class RoutedFrames
             sessions.stream().filter(RemoteFrames::isStale).forEach((session) -> stale.putAll(session.positions()));
             survey.start(stale.keySet());
             surveyed = stale;
+            surveyPollsLeft = SURVEY_POLLS_MIN;
             deadlineNs = clock.nanoTime() + SURVEY_TIMEOUT_NS;
         }
     }
 
     private void pollSurvey(final long nowNs)
     {
+        surveyPollsLeft = Math.max(0, surveyPollsLeft - 1);
         if (survey.poll())
         {
             final boolean isLast = survey.isComplete() || (!isPositioned &&
                 surveyed.keySet().stream().allMatch((market) -> survey.isOwnedElsewhere(market, sessions.get(0).serverIndex())));
             deadlineNs = isLast ? nowNs + (isPositioned ? GRACE_NS : 0) : nowNs + Math.max(GRACE_NS, deadlineNs - nowNs);
+            surveyPollsLeft = isLast ? 0 : surveyPollsLeft;
         }
 
-        if (nowNs - deadlineNs >= 0)
+        if (0 == surveyPollsLeft && nowNs - deadlineNs >= 0)
         {
             isVerified = true;
             for (final RemoteFrames session : List.copyOf(sessions))

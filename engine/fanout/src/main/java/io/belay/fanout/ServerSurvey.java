@@ -56,9 +56,9 @@ final class ServerSurvey implements AutoCloseable
                 pending[i] = new RemoteFrames(context, List.of(connections[i]), clock, sessionIds);
                 pendingCount++;
             }
-            catch (final ReaderException ex)
+            catch (final RuntimeException ex)
             {
-                pending[i] = null; // The server's name does not resolve at present.
+                pending[i] = null; // The server's name does not resolve at present, or the media driver has no space.
             }
         }
     }
@@ -88,9 +88,9 @@ final class ServerSurvey implements AutoCloseable
 
             return pending[server].isStarted();
         }
-        catch (final ReaderException ex)
+        catch (final RuntimeException ex)
         {
-            return true; // A server that refuses the session has nothing to offer.
+            return true; // A server that refuses the session, or whose connection has failed, has nothing to offer.
         }
     }
 

@@ -35,6 +35,8 @@ class RoutedFramesTest
     private long nowNs = 1;
     private long sessionCount;
     private int connectionCount;
+    private long pollIntervalMs = STEP_MS;
+    private boolean isDriverFull;
     private RoutedFrames reader;
 
     private final class Node
@@ -120,6 +122,11 @@ class RoutedFramesTest
 
     private ServerConnection connect(final int server)
     {
+        if (isDriverFull)
+        {
+            throw new IllegalStateException("insufficient usable storage");
+        }
+
         final String endpoint = "10.0.0.1:" + ++connectionCount;
 
         return new ServerConnection(
@@ -138,7 +145,10 @@ class RoutedFramesTest
         {
             nowNs += STEP_MS * 1_000_000;
             nodes.stream().filter((node) -> !node.isDown).forEach((node) -> node.server.doWork());
-            reader.poll((frame) -> assertEquals(readTxids.merge(frame.market(), 1L, Long::sum), frame.txid()), 100);
+            if (0 == i % pollIntervalMs)
+            {
+                reader.poll((frame) -> assertEquals(readTxids.merge(frame.market(), 1L, Long::sum), frame.txid()), 100);
+            }
         }
     }
 
@@ -162,6 +172,33 @@ class RoutedFramesTest
         run(1_500);
         assertAllRead();
         assertEquals(1, reader.reconnectCount());
+    }
+
+    @Test
+    void shouldLeaveAStaleNodeIfPolledRarely()
+    {
+        btc.assign(1, 0).append(3);
+        open(false, btc.name);
+        run(500);
+
+        btc.assign(1, 2).append(3);
+        pollIntervalMs = 2_500;
+        run(30_000);
+        assertEquals(Map.of(btc.name, btc.txid), readTxids);
+    }
+
+    @Test
+    void shouldKeepReadingIfASurveyCannotConnect()
+    {
+        btc.assign(1, 0).append(3).assign(1, 2).append(3);
+        open(false, btc.name);
+        isDriverFull = true;
+        run(5_000);
+        assertEquals(Map.of(btc.name, 3L), readTxids);
+
+        isDriverFull = false;
+        run(5_000);
+        assertAllRead();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.belay.redis.streams;
 
 import io.belay.fanout.BelayReader;
+import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -47,22 +48,79 @@ public final class ReaderSource
             return local;
         }
 
+        final String localNode = local.nodeName();
         local.close();
         try
         {
-            return BelayReader.connect(context.from(servers));
+            final BelayReader remote = BelayReader.connect(context.from(servers));
+            if (!staysAt(remote, localNode))
+            {
+                return remote;
+            }
+
+            remote.close();
+            serverRetryNs = System.nanoTime() + SERVER_RETRY_NS;
         }
         catch (final ReaderException ex)
         {
-            if (ReaderException.Code.NO_NODE != ex.code())
+            final boolean isRetired = ReaderException.Code.RETIRED == ex.code();
+            if (ReaderException.Code.INTERRUPTED == ex.code() || (isRetired && !hasLocalFrames(context, ex.market())))
             {
                 throw ex;
             }
 
-            serverRetryNs = System.nanoTime() + SERVER_RETRY_NS;
-
-            return BelayReader.connect(context.from(null));
+            // A deleted frame is no reason to keep other readers from the servers.
+            if (!isRetired)
+            {
+                serverRetryNs = System.nanoTime() + SERVER_RETRY_NS;
+            }
         }
+
+        return BelayReader.connect(context.from(null));
+    }
+
+    /** A reader leaves a stale node only at its end, so a live-only probe has to find out whether there is a better one. */
+    private boolean staysAt(final BelayReader remote, final String node)
+    {
+        if (!isOnlyAt(remote, node))
+        {
+            return false;
+        }
+
+        final String[] markets = remote.positions().keySet().toArray(new String[0]);
+        try (BelayReader probe = BelayReader.connect(probeOf(markets).from(servers)))
+        {
+            return isOnlyAt(probe, node);
+        }
+        catch (final ReaderException ex)
+        {
+            return false; // The remote reader works, so it is kept.
+        }
+    }
+
+    /** Moving a market to another server counts as a reconnection. */
+    private static boolean isOnlyAt(final BelayReader remote, final String node)
+    {
+        return 0 == remote.reconnectCount() && node.equals(remote.nodeName());
+    }
+
+    /** Returns whether a market at the local node ends after the start position. */
+    private boolean hasLocalFrames(final BelayReader.Context context, final String market)
+    {
+        if (market.isEmpty())
+        {
+            return false;
+        }
+
+        try (BelayReader local = BelayReader.connect(probeOf(market)))
+        {
+            return local.positions().get(market).txid() > context.positions().getOrDefault(market, ReadPosition.BEGINNING).txid();
+        }
+    }
+
+    private BelayReader.Context probeOf(final String... markets)
+    {
+        return contexts.get().name("").markets(markets).polled(true).liveOnly(true);
     }
 
     /** Returns whether a reader should leave the local node for the servers. */
@@ -73,7 +131,7 @@ public final class ReaderSource
 
     private boolean isReadRemotely(final String market)
     {
-        try (BelayReader local = BelayReader.connect(contexts.get().markets(market).polled(true).liveOnly(true)))
+        try (BelayReader local = BelayReader.connect(probeOf(market)))
         {
             return shouldReopen(local);
         }
