@@ -225,6 +225,7 @@ final class SiteRun
         first.shell().belay(
             "rebuild", first.dataDirectory().toString(), "--from", S3Server.LOCATION, "--accept-loss", "--node-id", "1");
         checkJournal(Check.REBUILD, first, checked.reader());
+        SiteSetup.suspendRetention(site);
         site.startServices();
         startEngine();
         first.shell().belay("kv", "shards", "--check", "--repair");
