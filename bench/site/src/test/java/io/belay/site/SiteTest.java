@@ -1,6 +1,5 @@
 package io.belay.site;
 
-import io.belay.bench.process.JavaCommand;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +33,7 @@ class SiteTest
     private String run(final int status, final String options) throws IOException, InterruptedException
     {
         final List<String> command = new ArrayList<>(List.of(Jvm.JAVA, "-jar",
-            JavaCommand.benchDirectory().resolve("target/belay/belay.jar").toString(), "bench", "site", "--dir=" + directory));
+            "../target/belay/belay.jar", "bench", "site", "--dir=" + directory));
         command.addAll(List.of(options.split(" ", -1)));
         final Queue<String> lines = new ConcurrentLinkedQueue<>();
         try (ChildProcess test = ChildProcess.start("site", command, ChildProcess.END, null, lines::add))
