@@ -14,7 +14,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.internal.Damage;
 import io.belay.journal.internal.OfflineRepair;
 import io.belay.journal.tools.WalEntries;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -17,7 +17,7 @@ import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.internal.DirectoryEntrySource;
 import io.belay.journal.internal.EntrySource;
 import io.belay.journal.internal.OfflineRepair;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.internal.OfflineRepair;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -25,7 +25,7 @@ import io.belay.driver.seal.Refusal;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import io.belay.support.api.PublicApi;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.AcceptedSecrets;
 import org.agrona.concurrent.SystemEpochClock;

@@ -28,7 +28,7 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.MemoryJournal;
 import io.belay.replication.MarketDefinition;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.DirectBuffer;
 
 /**

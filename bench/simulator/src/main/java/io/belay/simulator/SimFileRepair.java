@@ -21,7 +21,7 @@ import io.belay.journal.internal.ScrubListener;
 import io.belay.journal.internal.Scrubber;
 import io.belay.journal.tools.WalEntries;
 import io.belay.journal.tools.verify.JournalCheck;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;

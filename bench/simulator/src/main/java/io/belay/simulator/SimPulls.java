@@ -24,7 +24,7 @@ import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.Manifest;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
 

@@ -17,7 +17,7 @@ import io.belay.simulator.SimOperation.Write;
 import io.belay.simulator.SimShardClient.Query;
 import io.belay.simulator.SimStoreProcess.Mishap;
 import io.belay.simulator.SimStoreProcess.Trap;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.collections.MutableBoolean;
 
 import java.time.Duration;

@@ -21,7 +21,7 @@ import io.belay.sbe.kv.KvStatisticsDecoder;
 import io.belay.sbe.kv.KvStatisticsEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.Entry;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.redis.command.RedisStatistic;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;

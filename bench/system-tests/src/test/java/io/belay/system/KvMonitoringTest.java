@@ -30,7 +30,7 @@ import io.belay.kv.StoreException;
 import io.belay.kv.UnusualClients;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;

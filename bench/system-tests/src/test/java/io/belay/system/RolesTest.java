@@ -42,7 +42,7 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.RunningNode;
 import io.belay.node.runtime.NodeReport;
 import io.belay.node.runtime.NodeStreams;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Await;
 import io.belay.transport.Channels;

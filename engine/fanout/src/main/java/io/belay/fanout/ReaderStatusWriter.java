@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.lock.LivenessLocks;
-import io.belay.support.log.Loggers;
 import io.belay.transport.SharedFile;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;

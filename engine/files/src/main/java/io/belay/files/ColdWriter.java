@@ -13,7 +13,7 @@ import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.IoUtil;
 
 import static java.lang.System.Logger.Level.WARNING;

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ForeignStoreException;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;

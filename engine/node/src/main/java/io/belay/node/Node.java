@@ -41,7 +41,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.CopyOnWrite;
 import io.belay.support.internal.JdkAccess;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.internal.DevLookup;
 import org.agrona.CloseHelper;

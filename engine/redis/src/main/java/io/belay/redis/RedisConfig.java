@@ -3,7 +3,7 @@ package io.belay.redis;
 import io.belay.client.BelayClient;
 import io.belay.fanout.BelayReader;
 import io.belay.kv.BelayStore;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.belay.runner;
 
 import io.belay.client.BelayClient;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;

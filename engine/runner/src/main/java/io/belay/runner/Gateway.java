@@ -7,7 +7,7 @@ import io.belay.driver.BelayDriver;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;

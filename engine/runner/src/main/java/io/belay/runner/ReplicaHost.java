@@ -14,7 +14,7 @@ import io.belay.fanout.MarketSnapshot;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.NodeCounter;

@@ -9,7 +9,7 @@ import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.RunnerReplicaDecoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerSnapshotEncoder;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import org.agrona.DirectBuffer;

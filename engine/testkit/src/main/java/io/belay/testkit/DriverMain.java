@@ -3,7 +3,7 @@ package io.belay.testkit;
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverProfile;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Interrupts;
 

@@ -4,7 +4,7 @@ import io.belay.node.Node;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
 import io.belay.node.Settings;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 
 import java.io.IOException;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.support.file.DurableFiles;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 
 import static java.lang.System.Logger.Level.WARNING;

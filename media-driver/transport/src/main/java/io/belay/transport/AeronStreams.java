@@ -16,7 +16,7 @@ import io.aeron.exceptions.DriverTimeoutException;
 import io.aeron.exceptions.RegistrationException;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.ClientConductorIdleStrategy;

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
 import io.aeron.exceptions.AeronException;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.NodeNotFoundException.Reason;
 import io.belay.wake.Sleeper;

@@ -20,7 +20,7 @@ import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.support.child.ChildProcess;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;

@@ -35,7 +35,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.text.Paragraph;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;

@@ -28,7 +28,7 @@ import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.Connector;

@@ -40,7 +40,7 @@ import io.belay.journal.tools.read.RangeBound;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.DriverNodes;
 import io.belay.wire.Epoch;
 import org.agrona.concurrent.SystemNanoClock;

@@ -28,7 +28,7 @@ import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
 import io.belay.node.internal.repair.PeerEntrySource;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

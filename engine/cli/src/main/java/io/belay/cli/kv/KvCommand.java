@@ -17,7 +17,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.internal.CopyOnWrite;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -7,7 +7,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.belay.journal.HlcText;
-import io.belay.support.log.LogEvent;
+import io.belay.support.internal.log.LogEvent;
 import io.belay.support.text.JsonLine;
 
 /**

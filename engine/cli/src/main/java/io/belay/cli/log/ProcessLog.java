@@ -9,9 +9,9 @@ import java.util.List;
 
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
-import io.belay.support.log.Loggers;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.text.TerminalText;
 import picocli.CommandLine.Model.CommandSpec;

@@ -6,9 +6,9 @@ import java.io.PrintStream;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
-import io.belay.support.log.Loggers;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
+import io.belay.support.internal.log.Loggers;
 
 /**
  * The stream behind {@link System#err}. In a service, it gives each line the level and format of the log, and prints it after the

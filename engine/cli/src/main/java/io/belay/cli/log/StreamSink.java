@@ -6,9 +6,9 @@ import java.io.StringWriter;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
-import io.belay.support.log.LogSink;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
+import io.belay.support.internal.log.LogSink;
 import io.belay.support.text.TerminalText;
 
 /** Prints messages in the configured format. Each is a single write, because other processes may share the stream. */

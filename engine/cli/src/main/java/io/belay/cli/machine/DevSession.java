@@ -5,7 +5,7 @@ import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.log.ProcessLog;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
-import io.belay.node.config.LogSettings;
+import io.belay.node.internal.LogSettings;
 import io.belay.node.internal.MachineService;
 import org.agrona.CloseHelper;
 import picocli.CommandLine;

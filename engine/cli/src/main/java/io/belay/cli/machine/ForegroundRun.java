@@ -3,7 +3,7 @@ package io.belay.cli.machine;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.log.ProcessLog;
-import io.belay.node.config.LogSettings;
+import io.belay.node.internal.LogSettings;
 import io.belay.node.internal.MachineService;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.thread.Daemons;

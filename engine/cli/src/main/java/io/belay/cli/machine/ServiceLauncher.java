@@ -1,7 +1,7 @@
 package io.belay.cli.machine;
 
 import io.belay.cli.common.ShellWords;
-import io.belay.node.config.LogSettings;
+import io.belay.node.internal.LogSettings;
 import io.belay.support.child.Jvm;
 
 import java.lang.management.ManagementFactory;

@@ -2,8 +2,8 @@ package io.belay.cli.machine;
 
 import io.belay.cli.log.JsonRecord;
 import io.belay.journal.HlcText;
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 

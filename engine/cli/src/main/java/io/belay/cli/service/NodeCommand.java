@@ -22,7 +22,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.runtime.NodeEventLog;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.process.StopSignal;
 import picocli.CommandLine.Command;

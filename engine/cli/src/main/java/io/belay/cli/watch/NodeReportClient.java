@@ -11,7 +11,7 @@ import io.aeron.exceptions.AeronException;
 import io.belay.coordination.server.StatusRequest;
 import io.belay.node.runtime.NodeReport;
 import io.belay.sbe.group.StatePartDecoder;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;

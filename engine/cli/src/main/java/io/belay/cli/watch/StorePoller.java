@@ -2,7 +2,7 @@ package io.belay.cli.watch;
 
 import io.belay.kv.BelayStore;
 import io.belay.kv.StoreSurvey;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import org.agrona.CloseHelper;
 

@@ -8,7 +8,7 @@ import io.belay.kv.Result;
 import io.belay.kv.StoreException;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.node.Settings;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.text.JsonLine;
 import org.agrona.CloseHelper;
 

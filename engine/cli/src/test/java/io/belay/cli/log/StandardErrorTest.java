@@ -9,8 +9,8 @@ import java.util.ServiceLoader;
 
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
 import org.junit.jupiter.api.Test;
 
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -1,8 +1,8 @@
 package io.belay.cli.machine;
 
 import io.belay.cli.log.JsonRecord;
-import io.belay.node.config.LogSettings;
-import io.belay.support.log.LogEvent;
+import io.belay.node.internal.LogSettings;
+import io.belay.support.internal.log.LogEvent;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Test;
 

@@ -12,7 +12,7 @@ import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.transport.SteadyEpochClock;
 import org.agrona.CloseHelper;

@@ -20,7 +20,7 @@ import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
 import io.belay.sbe.group.NodeRemovedDecoder;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;

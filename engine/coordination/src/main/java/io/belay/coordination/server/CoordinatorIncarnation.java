@@ -23,7 +23,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.belay.coordination.LinearizableReads;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.MonitoredThreadFactory;

@@ -17,7 +17,7 @@ import io.aeron.cluster.codecs.AdminResponseCode;
 import io.aeron.logbuffer.Header;
 import io.belay.coordination.ReplicatedLog;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;

@@ -12,7 +12,7 @@ import io.aeron.cluster.codecs.MessageHeaderEncoder;
 import io.aeron.cluster.codecs.NewLeadershipTermDecoder;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.cluster.GroupMembers;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;

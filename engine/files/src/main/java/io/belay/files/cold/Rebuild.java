@@ -33,7 +33,7 @@ import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.wal.Alone;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;

@@ -4,7 +4,7 @@ import io.belay.clock.Hlc;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.files.segment.ObjectName;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderDecoder;
 import io.belay.sbe.files.PullResponseDecoder;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.ServerConnection;
 import org.agrona.concurrent.UnsafeBuffer;
 

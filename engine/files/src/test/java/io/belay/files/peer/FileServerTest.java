@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.PullKind;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 

@@ -20,7 +20,7 @@ import io.belay.files.store.DirectoryObjectStore;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

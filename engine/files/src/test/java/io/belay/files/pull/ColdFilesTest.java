@@ -21,7 +21,7 @@ import io.belay.files.peer.PeerDownload;
 import io.belay.files.peer.TestBytes;
 import io.belay.files.pull.PublishedFilesBackup.Status;
 import io.belay.files.store.RateLimiter;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.belay.files.peer.FakePeer;
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.TestBytes;
 import io.belay.journal.tools.WalEntries;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 
 /** The downloader of node "self", its peers alpha, beta and gamma, and a simulated clock. */
 final class PullRig

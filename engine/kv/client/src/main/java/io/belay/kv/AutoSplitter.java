@@ -2,7 +2,7 @@ package io.belay.kv;
 
 import io.belay.kv.wire.HeatConfig;
 import io.belay.support.api.PublicApi;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

@@ -13,7 +13,7 @@ import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.HostAddress;
 import io.belay.transport.internal.DevLookup;

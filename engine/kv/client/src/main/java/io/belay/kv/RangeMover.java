@@ -9,7 +9,7 @@ import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.support.api.PublicApi;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 
 import java.util.LinkedHashSet;
 import java.util.Map;

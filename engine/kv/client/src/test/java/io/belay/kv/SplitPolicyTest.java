@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.wire.HeatConfig;
 import io.belay.kv.wire.HeatPoint;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.DriverListener;
 import io.belay.transport.ScopedSystemProperties;

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 import io.belay.coordination.server.StatusServer;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.Channels;
 import io.belay.transport.InboundStream;

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.Notice;
 import io.belay.support.api.PublicApi;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;

@@ -3,7 +3,7 @@ package io.belay.node.runtime;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.node.internal.TaskProblem;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,6 @@
 package io.belay.redis.command;
 
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.text.TerminalText;
 import io.belay.support.thread.Daemons;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.belay.support.process;
 
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 
 import java.util.concurrent.CountDownLatch;

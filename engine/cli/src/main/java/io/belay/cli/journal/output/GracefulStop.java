@@ -1,6 +1,6 @@
 package io.belay.cli.journal.output;
 
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ShutdownHook;
 import io.belay.support.thread.Interrupts;
 

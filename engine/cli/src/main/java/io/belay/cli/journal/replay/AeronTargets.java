@@ -10,7 +10,7 @@ import io.belay.journal.tools.ReplayOrder;
 import io.belay.journal.tools.ReplayTarget;
 import io.belay.journal.tools.ReplayTargetProvider;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.OutboundStream;
 import org.agrona.CloseHelper;

@@ -1,6 +1,6 @@
 package io.belay.kv.serve;
 
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 
 import java.util.IdentityHashMap;

@@ -14,7 +14,7 @@ import io.belay.kv.state.Table;
 import io.belay.kv.state.UnknownFormatException;
 import io.belay.kv.state.VersionedStore;
 import io.belay.support.file.DurableFiles;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 

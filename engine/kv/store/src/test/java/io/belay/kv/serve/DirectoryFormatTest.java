@@ -16,7 +16,7 @@ import io.belay.kv.lmdb.LmdbStore;
 import io.belay.kv.state.FutureFormat;
 import io.belay.kv.state.TestShard;
 import io.belay.sbe.wal.Alone;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Assertions;

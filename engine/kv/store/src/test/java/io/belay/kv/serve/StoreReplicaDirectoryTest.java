@@ -15,7 +15,7 @@ import io.belay.kv.state.TestShard;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

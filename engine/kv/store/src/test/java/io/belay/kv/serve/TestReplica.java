@@ -18,7 +18,7 @@ import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ResultCode;
-import io.belay.support.log.Loggers;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;

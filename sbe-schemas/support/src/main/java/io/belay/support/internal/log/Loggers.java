@@ -1,4 +1,4 @@
-package io.belay.support.log;
+package io.belay.support.internal.log;
 
 import java.io.PrintStream;
 import java.lang.System.Logger.Level;

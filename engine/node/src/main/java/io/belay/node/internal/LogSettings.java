@@ -1,4 +1,4 @@
-package io.belay.node.config;
+package io.belay.node.internal;
 
 import java.util.List;
 import java.util.Map;

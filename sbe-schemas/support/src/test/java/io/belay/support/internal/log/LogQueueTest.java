@@ -1,4 +1,4 @@
-package io.belay.support.log;
+package io.belay.support.internal.log;
 
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

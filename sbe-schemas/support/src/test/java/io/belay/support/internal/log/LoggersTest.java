@@ -1,4 +1,4 @@
-package io.belay.support.log;
+package io.belay.support.internal.log;
 
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;

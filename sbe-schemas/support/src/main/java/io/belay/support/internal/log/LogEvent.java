@@ -1,4 +1,4 @@
-package io.belay.support.log;
+package io.belay.support.internal.log;
 
 import java.lang.System.Logger.Level;
 import java.util.regex.Pattern;
