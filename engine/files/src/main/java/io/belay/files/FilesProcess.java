@@ -3,12 +3,14 @@ package io.belay.files;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
 import io.belay.support.api.Internal;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
 
@@ -85,6 +87,14 @@ public final class FilesProcess implements AutoCloseable
         }
 
         workers.forEach(SupervisedWorker::start);
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public FilesProcess(final FilesConfig config, final BackedUpNode node, final String driverDirectory,
+        final Consumer<String> log)
+        throws IOException
+    {
+        this(config, node, driverDirectory, Loggers.to(log));
     }
 
     /**

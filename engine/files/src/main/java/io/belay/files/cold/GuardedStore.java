@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
@@ -15,6 +16,7 @@ import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.MarketId;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -47,6 +49,12 @@ public final class GuardedStore implements SegmentStore
         this.mayDelete = mayDelete;
         this.corrupt = corrupt;
         this.log = log;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public GuardedStore(final SegmentStore store, final boolean mayDelete, final Set<String> corrupt, final Consumer<String> log)
+    {
+        this(store, mayDelete, corrupt, Loggers.to(log));
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
@@ -122,6 +123,17 @@ public final class Rebuild
         this.takeover = takeover;
         this.log = log;
         this.progress = progress;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public Rebuild(
+        final RebuildPlan plan,
+        final RebuildDirectory directory,
+        final Takeover takeover,
+        final Consumer<String> log,
+        final LongConsumer progress)
+    {
+        this(plan, directory, takeover, Loggers.to(log), progress);
     }
 
     /** Runs the rebuild and returns the result for each market. The journal appears in the directory only when it is complete. */

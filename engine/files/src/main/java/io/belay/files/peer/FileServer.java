@@ -5,12 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderEncoder;
 import io.belay.sbe.files.PullCode;
 import io.belay.sbe.files.PullResponseEncoder;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transfer.FileSender;
 import io.belay.transfer.FileTransfer;
 import io.belay.transfer.SenderConfig;
@@ -80,6 +82,17 @@ public final class FileServer extends FileSender<PullRequest>
         this.rateLimiter = rateLimiter;
         this.errorLog = errorLog;
         this.streams = streams;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public FileServer(
+        final InboundStream requests,
+        final Function<String, OutboundStream> streams,
+        final Source source,
+        final RateLimiter rateLimiter,
+        final Consumer<String> errorLog)
+    {
+        this(requests, streams, source, rateLimiter, Loggers.to(errorLog));
     }
 
     /** Polls for requests and sends pending data. Returns the amount of work done. */

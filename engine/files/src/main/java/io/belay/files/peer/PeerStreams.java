@@ -3,8 +3,10 @@ package io.belay.files.peer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.belay.files.store.RateLimiter;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.CachingNameResolver;
 import io.belay.transport.Channels;
@@ -85,6 +87,17 @@ public final class PeerStreams implements AutoCloseable
             (clientEndpoint) -> streams.outboundSoon(
                 requests.replyChannel(Channels.udp(clientEndpoint, mtuBytes, RESPONSE_TERM_BYTES)), RESPONSE_STREAM_ID, errors),
             source, rateLimiter, errorLog);
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public FileServer listen(
+        final String endpoint,
+        final int mtuBytes,
+        final FileServer.Source source,
+        final RateLimiter rateLimiter,
+        final Consumer<String> errorLog)
+    {
+        return listen(endpoint, mtuBytes, source, rateLimiter, Loggers.to(errorLog));
     }
 
     /**

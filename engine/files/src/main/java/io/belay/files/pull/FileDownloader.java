@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerDownload;
+import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -109,6 +111,18 @@ public final class FileDownloader implements AutoCloseable
             peerDownloads.add(new PeerDownload(config.receiver(), clientIds.getAsLong()));
             workers.add(new DownloadWorker(config, peerDownloads.get(i), fileStore, peers, sources.fallback(), this::increment));
         }
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public FileDownloader(
+        final Manifest manifest,
+        final LocalFileStore fileStore,
+        final String localName,
+        final Sources sources,
+        final LongSupplier clientIds,
+        final Consumer<String> errorLog)
+    {
+        this(manifest, fileStore, localName, sources, clientIds, Loggers.to(errorLog));
     }
 
     /**

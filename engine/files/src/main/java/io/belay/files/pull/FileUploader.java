@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
 import io.belay.files.store.StoredObject;
 import io.belay.journal.Sha256;
+import io.belay.support.internal.log.Loggers;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -80,6 +82,17 @@ public final class FileUploader
         this.fileStore = fileStore;
         this.config = config;
         this.log = log;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public FileUploader(
+        final PublishedFilesBackup backup,
+        final SegmentStore store,
+        final DirectoryFileStore fileStore,
+        final Config config,
+        final Consumer<String> log)
+    {
+        this(backup, store, fileStore, config, Loggers.to(log));
     }
 
     /**

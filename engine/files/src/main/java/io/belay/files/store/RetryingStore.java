@@ -6,8 +6,10 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
+import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
@@ -59,6 +61,18 @@ public final class RetryingStore implements SegmentStore
         this.clock = clock;
         this.pause = pause;
         this.log = log;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public RetryingStore(
+        final SegmentStore store,
+        final long initTimeoutNs,
+        final long timeoutNs,
+        final NanoClock clock,
+        final LongConsumer pause,
+        final Consumer<String> log)
+    {
+        this(store, initTimeoutNs, timeoutNs, clock, pause, Loggers.to(log));
     }
 
     private <T> T retry(final long limitNs, final Call<T> call) throws IOException

@@ -1,8 +1,10 @@
 package io.belay.node.runtime;
 
+import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.driver.BelayDriver;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -33,6 +35,12 @@ public final class DriverWaitLogger implements AutoCloseable
         wait.thread.start();
 
         return wait;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public static DriverWaitLogger begin(final String directory, final PrintStream err)
+    {
+        return begin(directory, Loggers.printingTo(err));
     }
 
     private void run() throws InterruptedException

@@ -1,5 +1,6 @@
 package io.belay.node.runtime;
 
+import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -12,6 +13,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.DriverClients;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
@@ -64,6 +66,17 @@ public final class DuplicateNodeCheck
         this.log = log;
         this.heartbeat = heartbeat;
         waitNs = aeron.context().interServiceTimeoutNs() + GRACE_NS;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public DuplicateNodeCheck(
+        final Aeron aeron,
+        final NodeConfig.NodeAddress self,
+        final long instance,
+        final PrintStream err,
+        final Runnable heartbeat)
+    {
+        this(aeron, self, instance, Loggers.printingTo(err), heartbeat);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.belay.node.runtime;
 
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -12,6 +13,7 @@ import io.belay.driver.LentDriver;
 import io.belay.driver.LinkCounters;
 import io.belay.driver.PrivateDriver;
 import io.belay.node.NodeConfig;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
@@ -75,6 +77,17 @@ public final class LinkDriver implements AutoCloseable
             CloseHelper.quietClose(driver);
             throw ex;
         }
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public static LinkDriver open(
+        final NodeConfig config,
+        final NodeDriver shared,
+        final AeronStreams sharedStreams,
+        final NodeFailureHandler failures,
+        final PrintStream err)
+    {
+        return open(config, shared, sharedStreams, failures, Loggers.printingTo(err));
     }
 
     private static BelayDriver launch(final NodeConfig config, final String directory, final System.Logger log)

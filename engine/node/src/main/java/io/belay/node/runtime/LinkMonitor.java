@@ -1,5 +1,6 @@
 package io.belay.node.runtime;
 
+import java.io.PrintStream;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.config.Endpoint;
 import io.belay.node.status.LinkStatus;
 import io.belay.replication.log.ClearableErrorHandler;
+import io.belay.support.internal.log.Loggers;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -116,6 +118,12 @@ public final class LinkMonitor implements RefusalMonitor.Listener
 
         secretFileWarnings().stream().filter((warning) -> !SecretFile.PLAINTEXT_ACCEPTED_WARNING.equals(warning))
             .forEach((warning) -> log.log(WARNING, "WARNING " + warning));
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public void warn(final PrintStream err)
+    {
+        warn(Loggers.printingTo(err));
     }
 
     private List<String> secretFileWarnings()

@@ -1,5 +1,6 @@
 package io.belay.node.runtime;
 
+import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +64,12 @@ public final class NodeDriver implements AutoCloseable
         prepareEncryption(driver, log);
 
         return new NodeDriver(config, driver, driver.aeronDirectoryName());
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public static NodeDriver of(final NodeConfig config, final PrintStream err)
+    {
+        return of(config, Loggers.printingTo(err));
     }
 
     static void prepareEncryption(final BelayDriver driver, final System.Logger log)

@@ -1,6 +1,7 @@
 package io.belay.node.runtime;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import io.belay.node.status.NodeMarkFile;
 import io.belay.replication.log.Caller;
 import io.belay.replication.log.CommandAuthoriser;
 import io.belay.sbe.client.CommandCode;
+import io.belay.support.internal.log.Loggers;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -48,6 +50,12 @@ public final class NodeEventLog
         node = config.self().name();
         file = new EventFile(config.directory());
         this.log = log;
+    }
+
+    /** The signature of release 0.3.0, which logs on the calling thread. */
+    public NodeEventLog(final NodeConfig config, final PrintStream err)
+    {
+        this(config, Loggers.printingTo(err));
     }
 
     /**
