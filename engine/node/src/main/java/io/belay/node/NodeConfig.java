@@ -402,7 +402,7 @@ public record NodeConfig(
         ServiceKeys.check(settings, nodes.keySet());
         settings.text(EXPECTED_READERS, "");
         ClusterStatusMode.from(settings); // Marks the key as known, because commands read the same file.
-        LogSettings.from(settings);
+        LogSettings.from(settings::choice);
         settings.refuseUnknown();
 
         return config;

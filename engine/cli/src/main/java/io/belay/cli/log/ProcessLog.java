@@ -55,7 +55,7 @@ public final class ProcessLog
      */
     public static LogSettings configure(final Settings settings)
     {
-        final LogSettings chosen = LogSettings.from(settings);
+        final LogSettings chosen = LogSettings.from(settings::choice);
         if (null != installed)
         {
             Loggers.redirect(installed.useAsLog(chosen));

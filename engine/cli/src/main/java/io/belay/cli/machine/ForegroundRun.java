@@ -57,7 +57,7 @@ record ForegroundRun(ServicePlan plan, Set<MachineService> only, StartOptions ch
     {
         final PeerSettingsCheck peers = checks.peerCheck(null == only || only.contains(MachineService.NODE) ? plan.node() : null);
         peers.beforeStart(this::warn);
-        final LogSettings logSettings = LogSettings.from(plan.settings());
+        final LogSettings logSettings = LogSettings.from(plan.settings()::choice);
         final ServiceLauncher launcher = new ServiceLauncher(System.getenv(), plan.driverDirectory(), logSettings);
         try (ServiceLog log = new ServiceLog(command.getErr(), null == System.getenv("JOURNAL_STREAM"), logSettings);
             Supervisor supervisor = new Supervisor(plan.services(), launcher, PlannedService::isEssential, new Output(log)))

@@ -28,7 +28,7 @@ class StandardErrorTest
     private StreamSink configure(final String level, final String format)
     {
         return stream.useAsLog(LogSettings.from(
-            new Settings().with(LogSettings.LEVEL_KEY, level, "test").with(LogSettings.FORMAT_KEY, format, "test")));
+            new Settings().with(LogSettings.LEVEL_KEY, level, "test").with(LogSettings.FORMAT_KEY, format, "test")::choice));
     }
 
     private List<JsonRecord> records()

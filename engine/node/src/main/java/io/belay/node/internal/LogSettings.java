@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 
 import io.belay.driver.LinkConfig;
-import io.belay.node.Settings;
 
 /** The level and the format of a service's log. */
 public record LogSettings(Threshold level, Format format)
@@ -26,8 +25,14 @@ public record LogSettings(Threshold level, Format format)
         TEXT, JSON
     }
 
-    /** @throws io.belay.node.ConfigException if a value is invalid. */
-    public static LogSettings from(final Settings settings)
+    /** Reads a setting that has one of an enum's values, and throws if it has another. */
+    @FunctionalInterface
+    public interface Source
+    {
+        <E extends Enum<E>> E choice(String key, Class<E> type, E fallback);
+    }
+
+    public static LogSettings from(final Source settings)
     {
         return new LogSettings(settings.choice(LEVEL_KEY, Threshold.class, DEFAULT.level),
             settings.choice(FORMAT_KEY, Format.class, DEFAULT.format));
