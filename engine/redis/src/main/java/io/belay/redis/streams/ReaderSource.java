@@ -69,7 +69,7 @@ public final class ReaderSource
                 throw ex;
             }
 
-            // A deleted frame is no reason to keep other readers from the servers.
+            // After a deleted frame, other readers can still use the servers.
             if (!isRetired)
             {
                 serverRetryNs = System.nanoTime() + SERVER_RETRY_NS;
