@@ -44,7 +44,7 @@ class PacketCaptureTest
         socket(my $tap, 17, 2, unpack('S', pack('n', 0x800))) or die $!;
         setsockopt($tap, 1, 8, 1 << 24);
         open(my $out, '>:raw', shift) or die $!;
-        my $child = fork || exec @ARGV;
+        my $child = fork || exec qw(setpriv --pdeathsig KILL), @ARGV;
         while (1)
         {
             vec(my $ready = '', fileno $tap, 1) = 1;

@@ -54,7 +54,7 @@ class BenchCommandTest
         "bench latency --burst 0",
         "bench latency --bytes 0",
         "bench latency --duration 5",
-        "bench latency --duration 5h",
+        "bench latency --duration 5x",
         "bench throughput --in-flight 0",
         "bench throughput --in-flight 1,x",
         "bench throughput --in-flight 100000000",
