@@ -15,6 +15,7 @@ import io.belay.journal.cycle.JournalLock;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
+import io.belay.journal.cycle.SealedMarkets;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
 
@@ -394,7 +395,45 @@ public final class JournalFiles
             last.restore(markets);
         }
 
-        try (JournalReader reader = newReader(null == last ? firstSequence() : last.lastSequence() + 1))
+        replayFrom(null == last ? firstSequence() : last.lastSequence() + 1, markets);
+    }
+
+    /**
+     * Returns the state of the markets with their complete deduplication tables. {@link #replayInto} leaves out the appends in
+     * sealed files.
+     *
+     * @throws IOException if the tables cannot be read.
+     */
+    public Markets replayWithClients() throws IOException
+    {
+        return replayWithClients(true);
+    }
+
+    private Markets replayWithClients(final boolean mayRetry) throws IOException
+    {
+        final List<Cycle> all = List.copyOf(cycles());
+        int index = all.size() - 1;
+        while (index >= 0 && null == all.get(index).summary())
+        {
+            index--;
+        }
+
+        final SealedMarkets sealed = index < 0 ? null : SealedMarkets.at(all, index);
+        if (null != sealed && sealed.isDeduplicationIncomplete() && mayRetry)
+        {
+            refresh(); // A running writer deletes the tables of one file when it seals the next.
+            return replayWithClients(false);
+        }
+
+        final Markets markets = null == sealed ? new Markets() : sealed.markets();
+        replayFrom(index < 0 ? firstSequence() : all.get(index).summary().lastSequence() + 1, markets);
+
+        return markets;
+    }
+
+    private void replayFrom(final long first, final Markets markets)
+    {
+        try (JournalReader reader = newReader(first))
         {
             int count = 1;
             while (count > 0)

@@ -34,7 +34,7 @@ public final class PlaceholderSnapshot
     }
 
     /**
-     * Creates the header of a placeholder. It has no deduplication table, so retries of earlier appends are rejected.
+     * Creates the header of a placeholder. It has no deduplication table, so the market refuses fixed client ids.
      *
      * @param numbers the state of the market at the last lost entry.
      * @param chain   the epochs up to that entry, as far as they are known.
@@ -43,6 +43,17 @@ public final class PlaceholderSnapshot
     public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain)
     {
         return new SnapshotHead(numbers, chain, chain.size(), new byte[0], CONTENT.length, SHA256);
+    }
+
+    /**
+     * Creates the header of a placeholder with a deduplication table.
+     *
+     * @param history supplies the table, without its entries after the placeholder.
+     */
+    public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain, final MarketHistory history)
+    {
+        return new SnapshotHead(
+            numbers, chain, chain.size(), history.clientsAsOf(numbers.position(), numbers.txid()), CONTENT.length, SHA256);
     }
 
     /**

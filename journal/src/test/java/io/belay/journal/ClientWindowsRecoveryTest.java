@@ -97,6 +97,18 @@ class ClientWindowsRecoveryTest
         }
     }
 
+    @Test
+    void shouldGiveAReaderTheClientsOfSealedFiles() throws IOException
+    {
+        fillWithAQuietClient(0);
+
+        final MarketHistory market = JournalFiles.open(directory).replayWithClients().get(MARKET);
+
+        assertEquals(Remembered.KNOWN, market.clients().find(QUIET, 5));
+        assertEquals(Remembered.KNOWN, market.clients().find(CLIENT, market.lastTxid()));
+        assertEquals(Remembered.NEW, market.clients().find(QUIET + 1, 1));
+    }
+
     private Path clientsFile() throws IOException
     {
         final List<Path> all = clientsFiles();

@@ -50,6 +50,12 @@ public record BackedUpNode(Path directory, Supplier<Set<String>> owned, Supplier
         return markets;
     }
 
+    /** Also loads the deduplication tables, which the placeholders of plain streams need. */
+    Markets marketsWithClients() throws IOException
+    {
+        return JournalFiles.open(directory.resolve(Rebuild.JOURNAL)).replayWithClients();
+    }
+
     NodeSnapshots snapshots()
     {
         return new FileSnapshots(directory.resolve(SnapshotFiles.FOLDER));

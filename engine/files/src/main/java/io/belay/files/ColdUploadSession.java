@@ -106,7 +106,7 @@ final class ColdUploadSession implements SupervisedWorker.Session
 
         store.init();
         final ColdTarget target = context.newTarget(store, "upload");
-        final Markets journal = node.markets();
+        final Markets journal = readJournal();
         for (final String name : names)
         {
             rejectRehearsalInForeignStore(name, journal.get(MarketId.of(name)));
@@ -145,13 +145,18 @@ final class ColdUploadSession implements SupervisedWorker.Session
         }
     }
 
+    private Markets readJournal() throws IOException
+    {
+        return config.cold().plainStreams().isEmpty() ? node.markets() : node.marketsWithClients();
+    }
+
     private void resumeDue(final SupervisedWorker worker) throws IOException
     {
         final List<MarketUpload> due =
             markets.values().stream().filter((market) -> !market.isResumed() && market.isDue(System.nanoTime())).toList();
         if (!due.isEmpty())
         {
-            final Markets journal = node.markets();
+            final Markets journal = readJournal();
             for (final MarketUpload market : due)
             {
                 rejectRehearsalInForeignStore(market.name, journal.get(MarketId.of(market.name)));

@@ -54,9 +54,9 @@ final class ColdBases
     }
 
     /** Writes a placeholder for all entries before a segment, and verifies it. */
-    void writePlaceholder(final SegmentHead next) throws IOException
+    void writePlaceholder(final SegmentHead next, final MarketHistory clients) throws IOException
     {
-        write(PlaceholderSnapshot.head(numbers(next), chain(next)), Content.of(PlaceholderSnapshot.content()), 0);
+        write(PlaceholderSnapshot.head(numbers(next), chain(next), clients), Content.of(PlaceholderSnapshot.content()), 0);
         ObjectCheck.readAll(target.store(), nameOf(numbers(next)));
     }
 

@@ -185,6 +185,11 @@ public final class ColdMarketWriter implements AutoCloseable
 
         origin = originOf(node);
         bases.reset(node.chain());
+        if (null != expiry)
+        {
+            expiry.reset(node);
+        }
+
         resumedEpoch = node.lastEpoch();
         for (int i = 1; i < node.chain().size(); i++)
         {

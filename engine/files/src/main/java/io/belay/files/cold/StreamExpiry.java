@@ -3,7 +3,10 @@ package io.belay.files.cold;
 import io.belay.clock.Hlc;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.SegmentHead;
+import io.belay.journal.ClientWindows;
+import io.belay.journal.MarketHistory;
 import io.belay.wire.Entry;
+import io.belay.wire.Incarnation;
 import org.agrona.DirectBuffer;
 
 import java.io.IOException;
@@ -21,6 +24,8 @@ final class StreamExpiry
     private final ColdTarget target;
     private final ColdBases bases;
     private final long marketId;
+    /** Follows the market for its deduplication table, without which a rebuilt market would refuse fixed client ids. */
+    private MarketHistory clients;
     private long nowMs;
     private long nextCheckMs;
 
@@ -29,6 +34,12 @@ final class StreamExpiry
         this.target = target;
         this.bases = bases;
         this.marketId = marketId;
+        clients = new MarketHistory(marketId);
+    }
+
+    void reset(final MarketHistory node)
+    {
+        clients = node.copy();
     }
 
     /** The timestamps of an idle market do not advance, but its clock ceilings do. */
@@ -36,6 +47,26 @@ final class StreamExpiry
     {
         nowMs = Math.max(nowMs, Entry.CEILING_LEASE == Entry.templateId(entry, 0) ?
             Entry.firstWord(entry, 0) - PendingSegment.CEILING_AHEAD_MS_MAX : Hlc.millis(Entry.hlc(entry, 0)));
+        updateClients(entry);
+    }
+
+    /** The node's history may already include the entry, or end with entries that were never committed. */
+    private void updateClients(final DirectBuffer entry)
+    {
+        final long position = Entry.position(entry, 0);
+        if (position > clients.lastPosition() + 1)
+        {
+            clients.clients(ClientWindows.forgetful(Incarnation.last(Entry.epoch(entry, 0))));
+        }
+        else if (position <= clients.lastPosition() && clients.chain().epochAt(position) != Entry.epoch(entry, 0))
+        {
+            clients.supersedeFrom(position, Entry.txidBefore(entry, 0) + 1);
+        }
+
+        if (position > clients.lastPosition())
+        {
+            clients.onEntry(Entry.templateId(entry, 0), entry, 0);
+        }
     }
 
     /**
@@ -64,7 +95,7 @@ final class StreamExpiry
         if (nodeStart > 1 && nodeStart == oldest.first() &&
             names.stream().noneMatch((name) -> ObjectName.Kind.SNAPSHOT == name.kind() && name.last() < nodeStart))
         {
-            bases.writePlaceholder(history.head(oldest.pieces().get(0).name()));
+            bases.writePlaceholder(history.head(oldest.pieces().get(0).name()), clients);
         }
 
         final long keepMs = target.config().mayDelete() ? target.config().keepMs() : 0;
@@ -101,7 +132,7 @@ final class StreamExpiry
             .filter((name) -> name.hasEntries() ? name.last() <= base : name.last() > 0 && name.last() < base).toList();
         if (!expired.isEmpty())
         {
-            bases.writePlaceholder(retained);
+            bases.writePlaceholder(retained, clients);
             for (final ObjectName name : expired)
             {
                 target.store().delete(name.toString());

@@ -4,10 +4,15 @@ import io.belay.clock.Hlc;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.MemoryJournal;
+import io.belay.journal.Remembered;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -199,6 +205,24 @@ class ColdRetentionTest extends ColdRig
 
         write(node.raiseCeiling(Hlc.millis(node.history.lastHlc()) + 60_000));
         assertRebuilt(node, 65);
+    }
+
+    /** The writer starts on an empty node, on one whose last entries are later superseded, or after all entries. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30, 70})
+    void shouldKeepTheClientsOfExpiredFramesAndAcceptNewOnes(final int resumedAt) throws IOException
+    {
+        declareStream(2, 30_000);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(20).handOver(2).to(70);
+        flush(resume(30 == resumedAt ? MarketHistoryFixture.of(30) : 0 == resumedAt ? node.upTo(1) : node), node);
+        assertTrue(plan(ALL).beginsWithPlaceholder());
+
+        final MemoryJournal journal = new MemoryJournal(7);
+        plan(ALL).appendTo(journal, () -> { });
+
+        final MarketHistory rebuilt = journal.markets().get(MarketHistoryFixture.MARKET_ID);
+        assertEquals(Remembered.NEW, rebuilt.clients().find(8, 1));
+        assertArrayEquals(node.history.clientsAsOf(70, 66), rebuilt.clientsAsOf(70, 66));
     }
 
     @Test
