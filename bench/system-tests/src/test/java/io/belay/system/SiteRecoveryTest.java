@@ -21,9 +21,13 @@ import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.Markets;
+import io.belay.journal.Remembered;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
+import io.belay.wire.MarketId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -91,6 +95,8 @@ class SiteRecoveryTest
 
         expect(0, "lacks txids 1 to 30", rebuild("--after-gap"));
         expect(0, "", belay("verify", cluster.directoryOf(ALPHA)));
+        final Markets rebuilt = JournalFiles.open(cluster.directoryOf(ALPHA).resolve("journal")).replayWithClients();
+        assertEquals(Remembered.NEW, rebuilt.get(MarketId.of(BTC)).clients().find(42, 1));
         cluster.startNodes();
         assertEquals(59, cluster.market(BTC).append(ALPHA, 1, 100));
         assertEquals(JournalContent.of(cluster.alpha().directory()).frames(BTC),

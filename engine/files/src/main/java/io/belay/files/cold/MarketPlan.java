@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 import io.belay.fanout.Archive;
 import io.belay.files.segment.CorruptObjectException;
@@ -344,14 +343,25 @@ public final class MarketPlan
      */
     public void appendTo(final Journal journal, final Runnable onEntry) throws IOException
     {
-        appendTo(journal, onEntry, UnaryOperator.identity());
+        final long first = appendBase(journal);
+        try (RunReader reader = read(first, SegmentStore.TO_THE_END))
+        {
+            for (long remaining = last().position() - first + 1; remaining > 0; remaining--)
+            {
+                final DirectBuffer entry = reader.next();
+                journal.append(entry, 0, entry.capacity());
+                onEntry.run();
+            }
+        }
     }
 
     /**
-     * Appends the entries that the journal lacks. This plan must {@link #continues continue} from those that it already contains.
+     * Appends the entry that stands for the starting snapshot, if the journal needs one. This plan must
+     * {@link #continues continue} from the entries that the journal already contains.
+     *
+     * @return the position of the next entry to append.
      */
-    void appendTo(final Journal journal, final Runnable onEntry,
-        final UnaryOperator<Archive.Entries> decorator) throws IOException
+    long appendBase(final Journal journal)
     {
         final MarketHistory existing = journal.markets().get(marketId);
         final long position = null == existing ? 0 : existing.lastPosition();
@@ -361,24 +371,13 @@ public final class MarketPlan
             journal.append(entry, 0, base.head.encodeBase(entry, journal.entryLengthMax()));
         }
 
-        final long first = Math.max(position + 1, from());
-        final long lastPosition = last().position();
-        if (first > lastPosition)
-        {
-            return;
-        }
+        return Math.max(position + 1, from());
+    }
 
-        final List<ColdHistory.Piece> pieces =
-            run.from(first).pieces().stream().filter((piece) -> piece.name().first() <= lastPosition).toList();
-        try (Archive.Entries reader = decorator.apply(new RunReader(store, pieces, first)))
-        {
-            for (long next = first; next <= lastPosition; next++)
-            {
-                final DirectBuffer entry = reader.next();
-                journal.append(entry, 0, entry.capacity());
-                onEntry.run();
-            }
-        }
+    /** Opens the entries from a position to the end of the chosen run. */
+    RunReader read(final long first, final long rangeLength)
+    {
+        return new RunReader(store, run.from(first).pieces(), first, rangeLength);
     }
 
     /**

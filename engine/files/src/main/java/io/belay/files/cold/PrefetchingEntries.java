@@ -18,12 +18,18 @@ final class PrefetchingEntries implements Archive.Entries
 {
     private static final int BATCH_LENGTH = 4 << 20;
 
-    private final Archive.Entries source;
+    private final Source source;
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final UnsafeBuffer entry = new UnsafeBuffer(0, 0);
     private Batch current = new Batch();
     private Future<Batch> next;
     private int offset;
+
+    /** Returns the next entry, or null at the end. */
+    interface Source
+    {
+        DirectBuffer next() throws IOException;
+    }
 
     /** A batch of length-prefixed entries, and the end of input or failure that ended it, if any. */
     private static final class Batch
@@ -33,7 +39,7 @@ final class PrefetchingEntries implements Archive.Entries
         private boolean isLast;
         private IOException failure;
 
-        Batch fill(final Archive.Entries source)
+        Batch fill(final Source source)
         {
             length = 0;
             try
@@ -61,7 +67,7 @@ final class PrefetchingEntries implements Archive.Entries
     }
 
     /** Starts prefetching. Nothing else may use the source or its object store until this reader is closed. */
-    PrefetchingEntries(final Archive.Entries source)
+    PrefetchingEntries(final Source source)
     {
         this.source = source;
         next = thread.submit(() -> new Batch().fill(source));
@@ -114,6 +120,6 @@ final class PrefetchingEntries implements Archive.Entries
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(this::await, source, thread::shutdown);
+        CloseHelper.quietCloseAll(this::await, thread::shutdown);
     }
 }

@@ -37,6 +37,7 @@ import io.belay.sbe.wal.Alone;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
@@ -59,7 +60,6 @@ public final class Rebuild
     /** The length of an entry with the largest frame that any node accepts. */
     private static final int ENTRY_BYTES_MAX = (1 << 20) + (64 << 10);
     private static final int ENTRIES_PER_FSYNC = 1 << 16;
-    private static final int ATTEMPTS_WITHOUT_PROGRESS_MAX = 3;
     private static final long HOUSEKEEPING_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final RebuildPlan plan;
@@ -95,11 +95,6 @@ public final class Rebuild
      */
     public record Rebuilt(long lastTxid, long lastHlc, long snapshotTxid, boolean hasStandby)
     {
-    }
-
-    private interface Step
-    {
-        boolean run() throws IOException;
     }
 
     /**
@@ -191,10 +186,7 @@ public final class Rebuild
                 log.log(INFO, "resuming the rebuild in " + directory + " after " + journal.appendedSequence() + " entries");
             }
 
-            for (final PlannedMarket market : plan.markets().values())
-            {
-                runWithReplanning(market, () -> writeMarket(market));
-            }
+            writeMarkets();
 
             final Map<String, Rebuilt> rebuilt = new TreeMap<>();
             plan.markets().forEach((name, market) -> rebuilt.put(name, finish(market)));
@@ -242,7 +234,7 @@ public final class Rebuild
         boolean isPrefix = isRehearsal() == Rehearsal.isMarked(journal.journalId()) && ids.containsAll(existing);
         for (final PlannedMarket market : plan.markets().values())
         {
-            isPrefix = isPrefix && runWithReplanning(market, () -> isPrefixOf(market.plan()));
+            isPrefix = isPrefix && new Replanner(plan, market, journal).run((each) -> isPrefixOf(each.plan()));
         }
 
         return isPrefix;
@@ -276,50 +268,44 @@ public final class Rebuild
         return verified.contains(market);
     }
 
-    /**
-     * Runs a step, and repeats it with a new plan whenever an object turns out to be corrupt or has been deleted by a running
-     * writer. The new plan must reach as far as the original one.
-     */
-    private boolean runWithReplanning(final PlannedMarket market, final Step step) throws IOException
+    private void writeMarkets() throws IOException
     {
-        final long lastPosition = market.plan().last().position();
-        final long firstPosition = market.plan().from();
-        final boolean lackedBeginning = market.plan().lacksBeginning();
-        int attempts = 0;
-        while (true)
+        final List<Replanner> markets =
+            plan.markets().values().stream().map((market) -> new Replanner(plan, market, journal)).toList();
+        try (MergedEntries merged = new MergedEntries(markets.size()))
         {
-            final long sequence = journal.appendedSequence();
-            final IOException failure;
-            try
+            for (int i = 0; i < markets.size(); i++)
             {
-                return step.run();
-            }
-            catch (final CorruptObjectException ex)
-            {
-                attempts = market.markCorrupt(ex) ? 0 : attempts + 1;
-                failure = ex;
-            }
-            catch (final NoSuchFileException ex)
-            {
-                attempts = sequence == journal.appendedSequence() ? attempts + 1 : 0;
-                failure = new IOException(ex.getFile() + " was deleted from " + plan + " while it was needed", ex);
+                final int index = i;
+                markets.get(index).run((market) -> startMarket(market, index, merged));
             }
 
-            market.update();
-            if (attempts > ATTEMPTS_WITHOUT_PROGRESS_MAX || null != market.failureReason() ||
-                market.plan().last().position() < lastPosition ||
-                (market.plan().lacksBeginning() && (!lackedBeginning || market.plan().from() > firstPosition)))
+            while (true)
             {
-                throw failure;
+                try (PrefetchingEntries entries = new PrefetchingEntries(merged::next))
+                {
+                    for (DirectBuffer entry = entries.next(); null != entry; entry = entries.next())
+                    {
+                        append(entry);
+                    }
+
+                    return;
+                }
+                catch (final CorruptObjectException | NoSuchFileException ex)
+                {
+                    final int index = merged.removeFailed();
+                    markets.get(index).replan(ex);
+                    markets.get(index).run((market) -> startMarket(market, index, merged));
+                }
             }
         }
     }
 
     /**
-     * Writes one market. Snapshots are copied first, because a corrupt snapshot changes the position at which the entries must
-     * start.
+     * Writes what precedes a market's entries, and adds the entries to the merge. Snapshots are copied first, because a corrupt
+     * snapshot changes the position at which the entries must start.
      */
-    private boolean writeMarket(final PlannedMarket market) throws IOException
+    private boolean startMarket(final PlannedMarket market, final int index, final MergedEntries merged) throws IOException
     {
         final MarketPlan current = market.plan();
         final MarketHistory existing = journal.markets().get(current.marketId());
@@ -342,7 +328,7 @@ public final class Rebuild
             writePlaceholder(market, null == existing);
         }
 
-        current.appendTo(journal, this::onEntry, PrefetchingEntries::new);
+        merged.add(index, current, current.appendBase(journal));
 
         return true;
     }
@@ -350,7 +336,7 @@ public final class Rebuild
     /**
      * Starts the market after its lost entries, with a placeholder snapshot. The epochs of the lost entries are unknown, so the
      * epoch chain has a single element: the epoch of the last lost entry, with the market's origin id, by which the cold tier
-     * recognises the market.
+     * recognises the market. The deduplication table is empty, because a lost append can be made again.
      */
     private void writePlaceholder(final PlannedMarket market, final boolean lacksBase)
     {
@@ -363,7 +349,7 @@ public final class Rebuild
         chain.establish(epoch);
         final SnapshotHead head = PlaceholderSnapshot.head(new SnapshotHead.Numbers(
             start.marketId(), txid, start.firstPosition() - 1, epoch, epoch, txid, start.firstHlc() - 1, 0,
-            journal.journalId(), System.currentTimeMillis()), chain);
+            journal.journalId(), System.currentTimeMillis()), chain, new MarketHistory(start.marketId()));
         if (lacksBase)
         {
             final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
@@ -378,8 +364,9 @@ public final class Rebuild
         }
     }
 
-    private void onEntry()
+    private void append(final DirectBuffer entry)
     {
+        journal.append(entry, 0, entry.capacity());
         if (0 == journal.appendedSequence() % ENTRIES_PER_FSYNC)
         {
             journal.sync();

@@ -1,11 +1,11 @@
 package io.belay.files.cold;
 
 import java.io.IOException;
-import java.util.Iterator;
 import java.util.List;
 
 import io.belay.fanout.Archive;
 import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.SegmentHead;
 import io.belay.files.segment.SegmentReader;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.Entry;
@@ -17,31 +17,40 @@ import org.agrona.DirectBuffer;
 final class RunReader implements Archive.Entries
 {
     private final SegmentStore store;
-    private final Iterator<ColdHistory.Piece> pieces;
+    private final List<ColdHistory.Piece> pieces;
     private final long from;
+    private final long rangeLength;
+    private int nextPiece;
     private ColdHistory.Piece piece;
     private SegmentReader reader;
     private boolean isStarted;
+    private long position;
     private long epoch;
     private long txid;
     private long hlc;
 
     RunReader(final SegmentStore store, final List<ColdHistory.Piece> pieces, final long from)
     {
+        this(store, pieces, from, SegmentStore.TO_THE_END);
+    }
+
+    RunReader(final SegmentStore store, final List<ColdHistory.Piece> pieces, final long from, final long rangeLength)
+    {
         this.store = store;
-        this.pieces = pieces.iterator();
+        this.pieces = pieces;
         this.from = from;
+        this.rangeLength = rangeLength;
     }
 
     @Override
     public DirectBuffer next() throws IOException
     {
-        while (null != reader || pieces.hasNext())
+        while (null != reader || nextPiece < pieces.size())
         {
             if (null == reader)
             {
-                piece = pieces.next();
-                reader = new SegmentReader(store, piece.name());
+                piece = pieces.get(nextPiece++);
+                reader = new SegmentReader(store, piece.name(), rangeLength);
                 require(!isStarted || epoch == reader.head().previousEpoch());
             }
 
@@ -59,11 +68,32 @@ final class RunReader implements Archive.Entries
         return null;
     }
 
+    /** Returns whether the next entry is in an object that is not open yet. */
+    boolean isBetweenPieces()
+    {
+        return null == piece || position == piece.last();
+    }
+
+    /** Verifies the rest of the open object and releases its memory. Returns the header of the next object. */
+    SegmentHead finishPiece() throws IOException
+    {
+        while (null != reader)
+        {
+            if (null == reader.next())
+            {
+                close();
+            }
+        }
+
+        return SegmentHead.of(store, pieces.get(nextPiece).name());
+    }
+
     private DirectBuffer follow(final DirectBuffer entry) throws CorruptObjectException
     {
         require(!isStarted || (txid == Entry.txidBefore(entry, 0) && hlc <= Entry.hlc(entry, 0) &&
             (Entry.EPOCH_START == Entry.templateId(entry, 0) ? epoch < Entry.epoch(entry, 0) : epoch == Entry.epoch(entry, 0))));
         isStarted = true;
+        position = Entry.position(entry, 0);
         epoch = Entry.epoch(entry, 0);
         txid = Entry.lastTxid(entry, 0);
         hlc = Entry.hlc(entry, 0);

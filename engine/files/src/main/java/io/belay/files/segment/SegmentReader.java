@@ -48,9 +48,20 @@ public final class SegmentReader implements AutoCloseable
      */
     public SegmentReader(final SegmentStore store, final ObjectName name) throws IOException
     {
+        this(store, name, SegmentStore.TO_THE_END);
+    }
+
+    /**
+     * Opens an object that is downloaded in ranges, between which the object store is free for other calls.
+     *
+     * @param rangeLength the length of a range in bytes, or {@link SegmentStore#TO_THE_END} for a single stream.
+     */
+    public SegmentReader(final SegmentStore store, final ObjectName name, final long rangeLength) throws IOException
+    {
         this.store = store;
         this.name = name;
-        in = store.open(name.toString(), 0, SegmentStore.TO_THE_END);
+        in = SegmentStore.TO_THE_END == rangeLength ?
+            store.open(name.toString(), 0, rangeLength) : new RangeInputStream(store, name.toString(), (int)rangeLength);
         try
         {
             head = SegmentHead.read(in, store, name);

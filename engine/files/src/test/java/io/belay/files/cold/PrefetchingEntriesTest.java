@@ -3,11 +3,9 @@ package io.belay.files.cold;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 
-import io.belay.fanout.Archive;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -17,12 +15,11 @@ class PrefetchingEntriesTest
     private static final int COUNT = 10_000;
 
     /** Several batches of numbered entries, and then a failure. */
-    private static final class Source implements Archive.Entries
+    private static final class Source implements PrefetchingEntries.Source
     {
         private final UnsafeBuffer entry = new UnsafeBuffer(new byte[1_000]);
         private final IOException failure = new IOException("it is damaged");
         private int count;
-        private boolean isClosed;
 
         @Override
         public DirectBuffer next() throws IOException
@@ -35,12 +32,6 @@ class PrefetchingEntriesTest
             entry.putInt(0, count++);
 
             return entry;
-        }
-
-        @Override
-        public void close()
-        {
-            isClosed = true;
         }
     }
 
@@ -57,7 +48,5 @@ class PrefetchingEntriesTest
 
             assertSame(source.failure, assertThrows(IOException.class, entries::next));
         }
-
-        assertTrue(source.isClosed);
     }
 }

@@ -2,6 +2,7 @@ package io.belay.files.cold;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,10 +10,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.belay.files.segment.ObjectName;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.JournalReader;
 import io.belay.support.internal.log.Loggers;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +85,74 @@ class RebuildTest extends ColdRig
 
         assertEquals(new Rebuild.Rebuilt(58, node.history.lastHlc(), 48, true), run(plan));
         assertEquals(38, plan.markets().get(MarketHistoryFixture.MARKET).plan().txidBefore());
+    }
+
+    private List<DirectBuffer> rebuildMarkets(final List<String> names, final Runnable afterPlanning) throws IOException
+    {
+        final RebuildPlan plan = new RebuildPlan(
+            store, new RebuildPlan.Request(List.of(), List.of(), names, (market) -> ALL, (market) -> HistoryChoice.NONE), false);
+        afterPlanning.run();
+        run(plan);
+        final List<DirectBuffer> entries = new ArrayList<>();
+        try (JournalReader reader = JournalFiles.open(directory.resolve(Rebuild.JOURNAL)).newReader(1))
+        {
+            reader.poll((sequence, buffer, offset, length) -> entries.add(MarketHistoryFixture.copyOf(buffer, offset, length)),
+                Integer.MAX_VALUE);
+        }
+
+        return entries;
+    }
+
+    @Test
+    void shouldMergeMarketsByTimeAlsoIfOneIsPlannedAgain() throws IOException
+    {
+        final MarketHistoryFixture other = MarketHistoryFixture.of("ETH-USD", 10).pause(20_500).to(50);
+        other.put(store, 1, 50);
+        node.put(store, 1, 32);
+        final ObjectName damaged = node.put(store, 30, 60);
+        node.put(store, 33, 60);
+
+        final List<DirectBuffer> entries = rebuildMarkets(List.of(MarketHistoryFixture.MARKET, "ETH-USD"),
+            () -> store.objects.compute(damaged.toString(), (name, bytes) -> Arrays.copyOf(bytes, bytes.length - 1)));
+
+        assertEquals(Stream.concat(node.entries(1, 60).stream(), other.entries(1, 50).stream())
+            .sorted(Comparator.comparingLong((entry) -> Entry.hlc(entry, 0))).toList(), entries);
+    }
+
+    @Test
+    void shouldWriteTheObjectsOfFurtherMarketsWholeAtTheTimeOfTheirLastEntry() throws IOException
+    {
+        final List<String> names = IntStream.rangeClosed(0, MergedEntries.OPEN_MARKETS_MAX)
+            .mapToObj((index) -> "M" + (1000 + index)).toList();
+        for (final String name : names)
+        {
+            MarketHistoryFixture.of(name, 8).put(store, 1, 6);
+            MarketHistoryFixture.of(name, 8).put(store, 5, 8);
+        }
+
+        final List<DirectBuffer> entries = rebuildMarkets(names, () -> { });
+
+        final MarketHistoryFixture last = MarketHistoryFixture.of(names.get(names.size() - 1), 8);
+        assertEquals(6 * MergedEntries.OPEN_MARKETS_MAX, Collections.indexOfSubList(entries, last.entries(1, 4)));
+        assertEquals(last.entries(5, 8), entries.subList(8 * names.size() - 4, entries.size()));
+    }
+
+    @Test
+    void shouldReadObjectsInRangesOfAnyLength() throws IOException
+    {
+        final int length = store.objects.get(node.put(store, 1, 60).toString()).length;
+        for (final int rangeLength : new int[]{1, 100, length - 1, length, length + 1})
+        {
+            try (RunReader reader = plan(ALL).read(1, rangeLength))
+            {
+                for (final DirectBuffer entry : node.entries(1, 60))
+                {
+                    assertEquals(entry, reader.next());
+                }
+
+                assertNull(reader.next());
+            }
+        }
     }
 
     @Test
