@@ -56,8 +56,8 @@ public final class RemoteFrames
     private static final long START_TIMEOUT_NS = 3_000_000_000L;
     /** The interval at which a named reader reports its positions to the servers that it is not using. */
     static final long POSITION_REPORT_INTERVAL_NS = 10_000_000_000L;
-    /** Servers that share a media driver refuse a reader's name until the session that it has left has timed out. */
-    private static final long NAME_WAIT_NS = 10_000_000_000L;
+    /** Until they time out, the sessions that readers have left occupy their names, and count towards a server's limit. */
+    private static final long REFUSAL_WAIT_NS = 10_000_000_000L;
     private static final long NO_SESSION = 0;
     private static final byte[] PROBE_BYTES = PROBE.getBytes(StandardCharsets.UTF_8);
     private static final int LOOK_AHEAD_MESSAGES = 4;
@@ -102,7 +102,7 @@ public final class RemoteFrames
     private long lastReceivedNs;
     private long heartbeatNs;
     private long positionReportNs;
-    private long nameDeadlineNs;
+    private long refusalDeadlineNs;
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
@@ -152,7 +152,7 @@ public final class RemoteFrames
         this.clock = clock;
         this.sessionIds = sessionIds;
         positionReportNs = clock.nanoTime();
-        nameDeadlineNs = positionReportNs;
+        refusalDeadlineNs = positionReportNs;
         startSession(positionReportNs);
     }
 
@@ -182,7 +182,7 @@ public final class RemoteFrames
     void addMarket(final String market, final ReadPosition position)
     {
         cursors.put(MarketId.of(market), new MarketCursor(market, position));
-        nameDeadlineNs = clock.nanoTime() + NAME_WAIT_NS;
+        refusalDeadlineNs = clock.nanoTime() + REFUSAL_WAIT_NS;
         startSession(clock.nanoTime());
     }
 
@@ -551,7 +551,8 @@ public final class RemoteFrames
         {
             switchServer(clock.nanoTime());
         }
-        else if (ReadCode.BAD_REQUEST == code && !isStarted && clock.nanoTime() - nameDeadlineNs < 0)
+        else if ((ReadCode.BAD_REQUEST == code || ReadCode.BUSY == code) && !isStarted &&
+            clock.nanoTime() - refusalDeadlineNs < 0)
         {
             sessionNs = clock.nanoTime(); // Keep repeating the request at this server.
         }

@@ -20,6 +20,7 @@ import io.belay.transport.TransportException;
 import io.belay.transport.internal.DatagramSize;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
@@ -36,6 +37,8 @@ final class RemoteLink implements FrameSource
         "links are encrypted, the server responds only to readers that have the same secret (belay.link.secret.file) and a " +
         "clock within 5 minutes of its own";
 
+    private static final int TERM_BYTES_MIN = 64 << 10;
+    private static final int TERM_BYTES_PER_MARKET = 1024;
     private static final long IDLE_NS = 20_000_000L;
     private static final long DOWNLOAD_IDLE_NS = 1_000_000L;
 
@@ -54,18 +57,31 @@ final class RemoteLink implements FrameSource
         final Streams thread = streams.ofCaller(sleeper);
         frames = new RoutedFrames(
             context, servers.stream().map((server) -> connectTo(thread, server)).toList(),
-            (index) -> connectTo(thread, servers.get(index)), SystemNanoClock.INSTANCE,
+            (index) -> connectTo(thread, servers.get(index), surveyTermBytes()), SystemNanoClock.INSTANCE,
             () -> ThreadLocalRandom.current().nextLong());
     }
 
+    /** All readers survey at once during a failover, and each stream takes three terms of a server's shared memory. */
+    private int surveyTermBytes()
+    {
+        final int needed = TERM_BYTES_MIN / 2 + TERM_BYTES_PER_MARKET * frames.positions().size();
+
+        return Math.min(REQUEST_TERM_BYTES, Math.max(TERM_BYTES_MIN, BitUtil.findNextPositivePowerOfTwo(needed)));
+    }
+
     private static ServerConnection connectTo(final Streams thread, final String server)
+    {
+        return connectTo(thread, server, REQUEST_TERM_BYTES);
+    }
+
+    private static ServerConnection connectTo(final Streams thread, final String server, final int termBytes)
     {
         try
         {
             return Connector.connect(thread, server, FRAME_STREAM_ID, SourceListener.NONE, () ->
                 CachingNameResolver.openWithRetries(
                 () -> thread.outbound(
-                    Channels.udp(server, DatagramSize.forClientLink(server), REQUEST_TERM_BYTES), REQUEST_STREAM_ID)));
+                    Channels.udp(server, DatagramSize.forClientLink(server), termBytes), REQUEST_STREAM_ID)));
         }
         catch (final IOException | IllegalArgumentException ex)
         {

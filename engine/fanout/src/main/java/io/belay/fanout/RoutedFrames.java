@@ -170,7 +170,7 @@ final class RoutedFrames
 
         if (0 == surveyPollsLeft && nowNs - deadlineNs >= 0)
         {
-            isVerified = true;
+            isVerified = !survey.hasFailed();
             for (final RemoteFrames session : List.copyOf(sessions))
             {
                 session.positions().forEach((market, position) -> routeMarket(market, position, session));

@@ -8,9 +8,13 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.ServerConnection;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Asks every server where its markets end. It starts an anonymous live-only session at each, whose start positions have the
@@ -20,6 +24,7 @@ import org.agrona.concurrent.NanoClock;
 final class ServerSurvey implements AutoCloseable
 {
     private static final int POLL_MESSAGES = 256;
+    private static final int DISCARD_POLLS_MAX = 1024;
 
     private final IntFunction<ServerConnection> connector;
     private final NanoClock clock;
@@ -28,6 +33,7 @@ final class ServerSurvey implements AutoCloseable
     private final RemoteFrames[] pending;
     private final List<Map<String, ReadPosition>> ends = new ArrayList<>();
     private int pendingCount;
+    private boolean hasFailed;
 
     ServerSurvey(
         final int serverCount,
@@ -47,20 +53,48 @@ final class ServerSurvey implements AutoCloseable
         final BelayReader.Context context = new BelayReader.Context().liveOnly(true).markets(markets.toArray(new String[0]));
         ends.clear();
         pendingCount = 0;
+        hasFailed = false;
         for (int i = 0; i < connections.length; i++)
         {
             ends.add(new HashMap<>());
             try
             {
                 connections[i] = null == connections[i] ? connector.apply(i) : connections[i];
+                discardReplies(connections[i]);
                 pending[i] = new RemoteFrames(context, List.of(connections[i]), clock, sessionIds);
                 pendingCount++;
             }
             catch (final RuntimeException ex)
             {
-                pending[i] = null; // The server's name does not resolve at present, or the media driver has no space.
+                pending[i] = null;
+                onError(ex);
             }
         }
+    }
+
+    /** The server has sent frames to the previous survey until that timed out. Aeron frees a stream only once it is read. */
+    private static void discardReplies(final ServerConnection connection)
+    {
+        int count = 1;
+        for (int i = 0; i < DISCARD_POLLS_MAX && count > 0; i++)
+        {
+            count = connection.replies().poll((buffer, offset, length, sourceId) -> true, POLL_MESSAGES);
+        }
+    }
+
+    /** A server that lacks a node or the market has no frames to offer. After a refusal or a local error, that is unknown. */
+    private void onError(final RuntimeException error)
+    {
+        final boolean isUnknown = !(error instanceof ReaderException refusal) || ReaderException.Code.REFUSED == refusal.code();
+        hasFailed |= isUnknown;
+        Loggers.of(BelayReader.class).log(isUnknown ? WARNING : DEBUG,
+            "a reader could not ask a server for newer frames, and will retry: " + error.getMessage());
+    }
+
+    /** Returns whether a server that may have newer frames could not be asked. */
+    boolean hasFailed()
+    {
+        return hasFailed;
     }
 
     /** Returns whether another server has responded. */
@@ -90,7 +124,8 @@ final class ServerSurvey implements AutoCloseable
         }
         catch (final RuntimeException ex)
         {
-            return true; // A server that refuses the session, or whose connection has failed, has nothing to offer.
+            onError(ex);
+            return true;
         }
     }
 

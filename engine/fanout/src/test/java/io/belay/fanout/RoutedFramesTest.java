@@ -194,6 +194,7 @@ class RoutedFramesTest
         isDriverFull = true;
         run(5_000);
         assertEquals(Map.of(btc.name, 3L), readTxids);
+        assertEquals(BelayReader.UNKNOWN_LAG, reader.lagFrames());
 
         isDriverFull = false;
         run(5_000);
@@ -221,6 +222,25 @@ class RoutedFramesTest
         run(5_000);
         nodes.get(1).isNameInUse = false;
         run(500);
+        assertAllRead();
+    }
+
+    @Test
+    void shouldWaitAtAServerThatAbandonedSurveysHaveFilled()
+    {
+        btc.assign(1, 2).append(3);
+        for (int i = 1; i < ReadServer.SESSIONS_MAX; i++)
+        {
+            new RemoteFrames(new BelayReader.Context().liveOnly(true).markets(btc.name), List.of(connect(1)), () -> nowNs,
+                () -> ++sessionCount).poll(CommittedFrame::refuse, 1);
+            nodes.get(1).server.doWork();
+        }
+
+        open(false, btc.name);
+        run(3_000);
+        assertEquals(Map.of(), readTxids);
+
+        run(5_000);
         assertAllRead();
     }
 
