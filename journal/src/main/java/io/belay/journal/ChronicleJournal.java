@@ -27,6 +27,7 @@ import io.belay.journal.disk.MachineClock;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.journal.internal.access.JournalParts;
 import io.belay.support.api.PublicApi;
+import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.CloseHelper;
@@ -247,7 +248,6 @@ public final class ChronicleJournal implements Journal
         {
             catalog.onLocalEntry(appendedSequence + 1);
         }
-
 
         final long sequence = appendedSequence + 1;
         try
@@ -703,6 +703,7 @@ public final class ChronicleJournal implements Journal
         {
             isClosed = true;
             CloseHelper.quietCloseAll(writer, preparer, lock);
+            Loggers.drain();
             if (interrupted)
             {
                 Thread.currentThread().interrupt();

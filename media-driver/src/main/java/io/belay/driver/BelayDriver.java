@@ -291,6 +291,7 @@ public final class BelayDriver implements AutoCloseable
         }
 
         Interrupts.runCleared(() -> CloseHelper.closeAll(directoryWatch, link, lent, mediaDriver, wokenThread, livenessLock));
+        Loggers.drain();
     }
 
     private static DriverRequirements requirements(final DriverConfig config)

@@ -311,6 +311,7 @@ public final class Node implements AutoCloseable
         }
 
         config.scheduling().requireUsable();
+        closeables.push(Loggers.keepThread());
         createDirectory();
         CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log.log(WARNING, warning));
         final FsyncTimes fsyncTimes = new FsyncTimes();

@@ -77,7 +77,7 @@ final class StandardError extends OutputStream
     {
         final LogEvent event = LogEvent.ofLine(text, text.startsWith(" ") ? lastLevel : Level.ERROR);
         lastLevel = event.level();
-        Loggers.flush();
+        Loggers.drain();
         sink.writeLine(text, event);
     }
 }

@@ -1,6 +1,8 @@
 package io.belay.support.internal.log;
 
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -23,6 +25,7 @@ final class LogQueue implements LogSink
     private final RepeatLimiter limiter = new RepeatLimiter(this::deliver);
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final AtomicLong droppedCount = new AtomicLong();
+    private final Set<Object> threadUsers = new HashSet<>();
     private final long periodMs;
     private volatile LogSink sink;
     private volatile Future<?> periodEnd;
@@ -41,10 +44,21 @@ final class LogQueue implements LogSink
         sink = destination;
     }
 
-    void keepThread()
+    /** Starts the thread, and keeps it until each caller has closed its result. */
+    synchronized AutoCloseable keepThread()
     {
+        final Object user = new Object();
+        threadUsers.add(user);
         executor.allowCoreThreadTimeOut(false);
         executor.prestartCoreThread();
+
+        return () -> releaseThread(user);
+    }
+
+    private synchronized void releaseThread(final Object user)
+    {
+        threadUsers.remove(user);
+        executor.allowCoreThreadTimeOut(threadUsers.isEmpty());
     }
 
     @Override
@@ -70,6 +84,17 @@ final class LogQueue implements LogSink
     /** Waits until the queued messages and the counts are written, and returns whether they were in time. */
     boolean flush(final long timeoutMs)
     {
+        return await(timeoutMs, true);
+    }
+
+    /** Waits only for the queued messages, so that the limits on repeated ones continue to apply. */
+    boolean drain(final long timeoutMs)
+    {
+        return await(timeoutMs, false);
+    }
+
+    private boolean await(final long timeoutMs, final boolean endsPeriod)
+    {
         if (0 == queuedCount.get() && null == periodEnd)
         {
             return true;
@@ -78,7 +103,11 @@ final class LogQueue implements LogSink
         final CountDownLatch written = new CountDownLatch(1);
         executor.execute(() ->
         {
-            endPeriod();
+            if (endsPeriod)
+            {
+                endPeriod();
+            }
+
             written.countDown();
         });
         Interrupts.runCleared(() -> Interrupts.await(() -> written.await(timeoutMs, TimeUnit.MILLISECONDS)));

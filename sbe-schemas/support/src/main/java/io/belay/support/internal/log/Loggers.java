@@ -86,10 +86,16 @@ public final class Loggers
         QUEUE.redirect(sink);
     }
 
-    /** Starts the logging thread and keeps it, so that no duty cycle has to start it. */
-    public static void keepThread()
+    /** Starts the logging thread and keeps it until the result is closed, so that no duty cycle has to start it. */
+    public static AutoCloseable keepThread()
     {
-        QUEUE.keepThread();
+        return QUEUE.keepThread();
+    }
+
+    /** Waits briefly until the queued messages are written. */
+    public static void drain()
+    {
+        QUEUE.drain(FLUSH_TIMEOUT_MS);
     }
 
     /** Waits briefly until the queued messages, and the counts of suppressed ones, are written. */

@@ -2,6 +2,7 @@ package io.belay.support.internal.log;
 
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Passes messages to {@link System#getLogger}, and so to the application's logging framework. */
@@ -20,7 +21,14 @@ final class PlatformSink implements LogSink
     @Override
     public boolean isEnabled(final String logger, final Level level)
     {
-        return LogSink.super.isEnabled(logger, level) || loggerOf(logger).isLoggable(level);
+        try
+        {
+            return LogSink.super.isEnabled(logger, level) || loggerOf(logger).isLoggable(level);
+        }
+        catch (final RuntimeException | LinkageError | ServiceConfigurationError ex)
+        {
+            return false; // A broken framework must not fail the caller.
+        }
     }
 
     private System.Logger loggerOf(final String name)

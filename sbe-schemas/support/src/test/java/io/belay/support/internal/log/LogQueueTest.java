@@ -60,6 +60,18 @@ class LogQueueTest
             flushed().stream().skip(2L * RepeatLimiter.REPEATS_MAX).toList());
     }
 
+    @Test
+    void shouldKeepLimitingRepeatsWhileTheQueueIsDrained()
+    {
+        for (int i = 0; i < 2 * RepeatLimiter.REPEATS_MAX; i++)
+        {
+            log.log(INFO, "same");
+            assertTrue(queue.drain(NEVER_MS));
+        }
+
+        assertEquals(RepeatLimiter.REPEATS_MAX, written.size());
+    }
+
     /** cyanheads/mcp-ts-core#115. */
     @Test
     void shouldForgetOldMessagesButNotTheirCounts()
