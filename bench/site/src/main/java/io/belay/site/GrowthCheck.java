@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 final class GrowthCheck
 {
     private static final int PARTS = 3;
+    private static final int FINE_PARTS = 12;
     /** For some minutes after a restart, a process still opens streams and fills its heap. */
     private static final int SHORT_PERIOD_SECONDS = 180;
     private static final int SHORT_PERIOD_FACTOR = 4;
@@ -22,6 +23,7 @@ final class GrowthCheck
     /**
      * Divides the healthy samples of a period into thirds. A resource grows if its median rises by more than its tolerance from
      * the first third to the last, with at least a quarter of that rise in each step. A warm-up or a single step does not count.
+     * Nor does a rise within the range in which the resource also falls: a store has more descriptors with more shards.
      */
     static List<String> growingResources(final List<Usage> period)
     {
@@ -38,9 +40,9 @@ final class GrowthCheck
         {
             final List<Long> amounts = healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).get(name))
                 .filter(Objects::nonNull).toList();
-            final long[] medians = IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part)).toArray();
+            final long[] medians = IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part, PARTS)).toArray();
             final long rise = medians[2] - medians[0];
-            if (rise > (long)factor * resource.tolerance &&
+            if (rise > (long)factor * resource.tolerance + largestFall(amounts) &&
                 4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
             {
                 failures.add(name + " keeps using more " + resource.text + ": " + Arrays.toString(medians));
@@ -50,10 +52,24 @@ final class GrowthCheck
         return failures;
     }
 
-    private static long median(final List<Long> amounts, final int part)
+    private static long largestFall(final List<Long> amounts)
     {
-        final int start = part * amounts.size() / PARTS;
-        final int length = Math.max(1, amounts.size() / PARTS);
+        long highest = 0;
+        long fall = 0;
+        for (int part = 0; part < FINE_PARTS; part++)
+        {
+            final long median = median(amounts, part, FINE_PARTS);
+            highest = Math.max(highest, median);
+            fall = Math.max(fall, highest - median);
+        }
+
+        return fall;
+    }
+
+    private static long median(final List<Long> amounts, final int part, final int partCount)
+    {
+        final int start = part * amounts.size() / partCount;
+        final int length = Math.max(1, amounts.size() / partCount);
 
         return amounts.subList(start, start + length).stream().sorted().toList().get(length / 2);
     }

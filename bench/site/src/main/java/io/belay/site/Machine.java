@@ -188,8 +188,12 @@ final class Machine
     /** Sends a signal to a service, and waits until {@code belay up} has started it again. */
     void restartService(final String service, final String signal) throws IOException, InterruptedException
     {
-        host().run("kill -s $1 $2", signal, servicePids.remove(service));
-        Wait.require(() -> servicePids.containsKey(service), () -> "'belay up' has not restarted " + service);
+        // 'belay serve' exits when it loses its media driver. The other services reconnect.
+        final List<String> exiting = "driver".equals(service) ? List.of(service, "serve") : List.of(service);
+        final long pid = servicePids.get(service);
+        exiting.forEach(servicePids::remove);
+        host().run("kill -s $1 $2", signal, pid);
+        Wait.require(() -> servicePids.keySet().containsAll(exiting), () -> "'belay up' has not restarted " + exiting);
     }
 
     /** Kills all processes, and loses the shared memory and whatever was not fsynced. */

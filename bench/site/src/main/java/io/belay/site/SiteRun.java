@@ -6,6 +6,7 @@ import io.belay.bench.command.SiteCommand;
 import io.belay.bench.demo.EngineRequests;
 import io.belay.bench.demo.Ledger;
 import io.belay.bench.demo.Transfer;
+import io.belay.bench.process.RunException;
 import io.belay.fanout.ReadPosition;
 import io.belay.wire.MarketId;
 
@@ -57,7 +58,7 @@ final class SiteRun
                 final boolean hasRecovered = completes(Check.RECOVERY, () -> runEvents(events));
                 if (completes(Check.WRITES, this::checkData) && hasRecovered)
                 {
-                    completes(Check.REBUILD, this::destroyAndRebuild);
+                    completes(Check.REBUILD, () -> checkingOutages(this::destroyAndRebuild));
                 }
 
                 load.abandon();
@@ -77,7 +78,24 @@ final class SiteRun
             timeline.fail(check, IOException.class == ex.getClass() ? ex.getMessage() : ex.toString());
             Stream.of(ex.getStackTrace()).forEach((frame) -> timeline.log("test", "  at " + frame));
             site.logStatus();
+            reportGatewayFailure(check);
+
             return false;
+        }
+    }
+
+    private void reportGatewayFailure(final Check check)
+    {
+        try
+        {
+            if (null != load)
+            {
+                load.orders().requireNoFailure();
+            }
+        }
+        catch (final RunException ex)
+        {
+            timeline.fail(check, ex.getMessage());
         }
     }
 
@@ -119,9 +137,7 @@ final class SiteRun
         int count = 0;
         for (; timeline.now() - start < plan.seconds() - quietSeconds; count++)
         {
-            final double eventStart = timeline.now();
-            operator.perform(sequence.next());
-            timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(eventStart)));
+            checkingOutages(() -> operator.perform(sequence.next()));
         }
 
         // Restarts hide the leaks of a process, and a period without events hides the leaks that events cause.
@@ -137,6 +153,19 @@ final class SiteRun
         timeline.complete(Check.HEALTH, "during the events, and for " + quietSeconds + " s without any");
         timeline.complete(Check.RESOURCES, isLong ? "during the events, and afterwards" :
             "only for " + quietSeconds + " s without events; slow growth needs a run of 20m or more");
+    }
+
+    private void checkingOutages(final Phase phase) throws IOException, InterruptedException
+    {
+        final double start = timeline.now();
+        try
+        {
+            phase.run();
+        }
+        finally
+        {
+            timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(start)));
+        }
     }
 
     private void runWithoutEvents(final long seconds) throws IOException, InterruptedException
@@ -225,7 +254,6 @@ final class SiteRun
         first.shell().belay(
             "rebuild", first.dataDirectory().toString(), "--from", S3Server.LOCATION, "--accept-loss", "--node-id", "1");
         checkJournal(Check.REBUILD, first, checked.reader());
-        SiteSetup.suspendRetention(site);
         site.startServices();
         startEngine();
         first.shell().belay("kv", "shards", "--check", "--repair");

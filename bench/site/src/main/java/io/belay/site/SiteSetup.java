@@ -121,16 +121,6 @@ final class SiteSetup
         }
     }
 
-    /** The runbook requires this after a rebuild, until the readers have caught up. */
-    static void suspendRetention(final Site site) throws IOException
-    {
-        for (final Machine machine : site.nodes())
-        {
-            machine.shell().writeConfigFile(CONFIGURATION, Files.readString(machine.shell().configFile(CONFIGURATION))
-                .replaceAll("retention\\.bytes=\\w+", "retention.bytes=0"));
-        }
-    }
-
     /** Returns a line for the secret file. */
     static String newSecret(final Shell shell, final String... options) throws IOException, InterruptedException
     {

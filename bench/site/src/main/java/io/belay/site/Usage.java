@@ -4,10 +4,13 @@ import io.belay.bench.network.Host;
 import io.belay.bench.process.ProcFiles;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +22,7 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
 {
     private static final int MIB_SHIFT = 20;
     private static final long SEGMENT_BYTES_MAX = 64L << MIB_SHIFT;
+    private static final Pattern HEAP_MAPPING = Pattern.compile("(?ms)^[c-f]\\w{7}-\\w+ rw-p.*?^Size: +(\\d+).*?^Rss: +(\\d+)");
 
     /** A resource, with the growth that counts as noise. */
     enum Resource
@@ -59,12 +63,30 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
     void addProcess(final String name, final long pid)
     {
         final Path status = Path.of("/proc/" + pid + "/status");
-        ProcFiles.values(status, "RssAnon:").forEach((kibibytes) -> add(Resource.MEMORY, name, kibibytes / 1024));
+        final long untouched = name.endsWith(" redis") ? untouchedHeapKibibytes(status.resolveSibling("smaps")) : 0;
+        ProcFiles.values(status, "RssAnon:").forEach((kibibytes) -> add(Resource.MEMORY, name, (kibibytes + untouched) / 1024));
         ProcFiles.values(status, "Threads:").forEach((count) -> add(Resource.THREADS, name, count));
         final String[] descriptors = status.resolveSibling("fd").toFile().list();
         if (null != descriptors)
         {
             add(Resource.DESCRIPTORS, name, descriptors.length);
+        }
+    }
+
+    /**
+     * The frames that the Redis gateway evicts from its cache are only collected when its initial heap is full, which takes
+     * longer than the test's quiet period. That heap therefore counts as used from the start. It is mapped just below 4 GiB.
+     */
+    private static long untouchedHeapKibibytes(final Path mappings)
+    {
+        try
+        {
+            return HEAP_MAPPING.matcher(Files.readString(mappings)).results()
+                .mapToLong((mapping) -> Long.parseLong(mapping.group(1)) - Long.parseLong(mapping.group(2))).sum();
+        }
+        catch (final IOException ex)
+        {
+            return 0; // The process has exited.
         }
     }
 

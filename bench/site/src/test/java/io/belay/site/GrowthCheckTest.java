@@ -50,6 +50,15 @@ class GrowthCheckTest
     }
 
     @Test
+    void shouldAcceptChangesOfRoleButFindALeakAmongThem()
+    {
+        final long[] levels = {160, 220, 170, 195, 140, 190, 200, 175, 215};
+
+        assertEquals(List.of(), check(Usage.Resource.DESCRIPTORS, true, (time) -> levels[time / 10]));
+        assertEquals(1, check(Usage.Resource.DESCRIPTORS, true, (time) -> levels[time / 10] + time).size());
+    }
+
+    @Test
     void shouldFindTheDescriptorsThatThisProcessLeaks() throws IOException
     {
         final List<Usage> usages = new ArrayList<>();

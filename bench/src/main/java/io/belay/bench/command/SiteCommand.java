@@ -45,7 +45,7 @@ public final class SiteCommand implements Callable<Integer>
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5m", converter = Duration.class,
         description = "Time under load, from 1m to " + HOURS_MAX + "h. Its last fifth has no events. The start and the rebuild " +
-            "add about three minutes. Default: ${DEFAULT-VALUE}.")
+            "add about five minutes. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(names = "--seed", paramLabel = "N", defaultValue = "1",
