@@ -298,7 +298,8 @@ public final class DriverNodes implements Nodes
     private static String noDriverMessage(final String directory)
     {
         return "no media driver runs in " + directory +
-            "; start one with 'belay driver', or specify the directory of the driver that the node uses. A node with " +
+            "; start one with 'belay dev', 'belay up' or 'belay driver', or specify the directory of the driver that the node " +
+            "uses. A node with " +
             "belay.driver.embedded runs its own driver: start that node";
     }
 }

@@ -21,6 +21,7 @@ import io.belay.files.pull.FileMode;
 import io.belay.files.pull.Manifest;
 import io.belay.files.store.RateLimiter;
 import io.belay.node.ConfigException;
+import io.belay.node.Settings;
 import io.belay.node.config.FilesKeys;
 import io.belay.support.text.Line;
 import io.belay.support.text.TerminalText;
@@ -52,13 +53,14 @@ public abstract class FilesAction implements Callable<Integer>
     @Override
     public final Integer call() throws IOException
     {
-        settings = new FilesSettings(options.settings());
-        config = settings.withoutColdTier();
-        if (config.market().isEmpty())
+        final Settings loaded = options.settings();
+        settings = new FilesSettings(loaded);
+        if (loaded.text(FilesKeys.MARKET, "").isEmpty())
         {
             throw new ConfigException("'" + FilesKeys.MARKET + "' is not set: set it to the market in which files are published");
         }
 
+        config = settings.withoutColdTier();
         folder = new FilesDirectory(config.directory());
         shelf = new DirectoryFileStore(config.directory(), new RateLimiter(config.bytesPerSecond()));
         line = format.newLine();

@@ -34,7 +34,7 @@ final class FirewallRules
                 .forEach((host) -> add(lines, source(host) + " udp", fromMachines,
                     host.matches("[0-9.]+|\\[.*") ? "" : " # Use the address: a name may not resolve at boot."));
             add(lines, "udp", ports(plan, false, (address) -> address.key().matches(".*\\.(clients|kv|serve)")),
-                " # Only for clients on further machines.");
+                " # Restrict this to the machines of remote clients, or omit it.");
             add(lines, "tcp", ports(plan, true, (address) -> !Endpoint.isLoopback(address.host())),
                 " # Restrict this to Prometheus and the Redis clients.");
         }
