@@ -114,6 +114,16 @@ final class ClientWindow
         highestSequence = sequence;
     }
 
+    /** Removes the references to txids after the given one that a rollback would leave. The dropped sequence remains. */
+    void limitDropped(final long txid)
+    {
+        droppedTxid = Math.min(droppedTxid, txid);
+        if (incarnations.droppedTxid() > txid)
+        {
+            incarnations.drop(0, 0);
+        }
+    }
+
     void supersedeFrom(final long position, final long txid)
     {
         incarnations.truncateFrom(position);

@@ -52,8 +52,15 @@ public final class PlaceholderSnapshot
      */
     public static SnapshotHead head(final SnapshotHead.Numbers numbers, final EpochChain chain, final MarketHistory history)
     {
+        // After a recovery to an earlier time, the later txids belong to other frames.
+        final MarketHistory copy = history.copy();
+        for (final ClientWindow client : copy.currentClients().clientsInOrder())
+        {
+            client.limitDropped(numbers.txid());
+        }
+
         return new SnapshotHead(
-            numbers, chain, chain.size(), history.clientsAsOf(numbers.position(), numbers.txid()), CONTENT.length, SHA256);
+            numbers, chain, chain.size(), copy.clientsAsOf(numbers.position(), numbers.txid()), CONTENT.length, SHA256);
     }
 
     /**

@@ -16,7 +16,8 @@ import java.util.PriorityQueue;
  */
 final class MergedEntries implements AutoCloseable
 {
-    static final int OPEN_MARKETS_MAX = 256;
+    /** With frames of 1 MiB, the buffers of an open market take up to half of its 8 MiB. */
+    static final int OPEN_MARKETS_MAX = (int)Math.max(1, Math.min(256, Runtime.getRuntime().maxMemory() / (8 << 20)));
 
     private static final int RANGE_LENGTH_MAX = 8 << 20;
     private static final int HEAP_FRACTION_FOR_RANGES = 8;
@@ -33,13 +34,12 @@ final class MergedEntries implements AutoCloseable
     }
 
     /**
-     * Adds the planned entries of a market, from a position on.
+     * Adds the entries of a market from one position up to another.
      *
      * @param index numbers the markets from 0, and orders entries with equal timestamps.
      */
-    void add(final int index, final MarketPlan plan, final long firstPosition) throws IOException
+    void add(final int index, final MarketPlan plan, final long firstPosition, final long lastPosition) throws IOException
     {
-        final long lastPosition = plan.last().position();
         if (firstPosition <= lastPosition)
         {
             final RunReader reader = plan.read(firstPosition, index < OPEN_MARKETS_MAX ? rangeLength : SegmentStore.TO_THE_END);

@@ -234,7 +234,7 @@ public final class Rebuild
         boolean isPrefix = isRehearsal() == Rehearsal.isMarked(journal.journalId()) && ids.containsAll(existing);
         for (final PlannedMarket market : plan.markets().values())
         {
-            isPrefix = isPrefix && new Replanner(plan, market, journal).run((each) -> isPrefixOf(each.plan()));
+            isPrefix = isPrefix && new Replanner(plan, market, journal).run(() -> isPrefixOf(market.plan()));
         }
 
         return isPrefix;
@@ -270,14 +270,14 @@ public final class Rebuild
 
     private void writeMarkets() throws IOException
     {
-        final List<Replanner> markets =
-            plan.markets().values().stream().map((market) -> new Replanner(plan, market, journal)).toList();
-        try (MergedEntries merged = new MergedEntries(markets.size()))
+        final List<Replanner> markets = new ArrayList<>();
+        try (MergedEntries merged = new MergedEntries(plan.markets().size()))
         {
-            for (int i = 0; i < markets.size(); i++)
+            for (final PlannedMarket market : plan.markets().values())
             {
-                final int index = i;
-                markets.get(index).run((market) -> startMarket(market, index, merged));
+                final int index = markets.size();
+                markets.add(new Replanner(plan, market, journal));
+                markets.get(index).run(() -> startMarket(markets.get(index), index, merged));
             }
 
             while (true)
@@ -295,7 +295,7 @@ public final class Rebuild
                 {
                     final int index = merged.removeFailed();
                     markets.get(index).replan(ex);
-                    markets.get(index).run((market) -> startMarket(market, index, merged));
+                    markets.get(index).run(() -> startMarket(markets.get(index), index, merged));
                 }
             }
         }
@@ -305,8 +305,9 @@ public final class Rebuild
      * Writes what precedes a market's entries, and adds the entries to the merge. Snapshots are copied first, because a corrupt
      * snapshot changes the position at which the entries must start.
      */
-    private boolean startMarket(final PlannedMarket market, final int index, final MergedEntries merged) throws IOException
+    private boolean startMarket(final Replanner planner, final int index, final MergedEntries merged) throws IOException
     {
+        final PlannedMarket market = planner.market();
         final MarketPlan current = market.plan();
         final MarketHistory existing = journal.markets().get(current.marketId());
         if (!verified.contains(current) && !isPrefixOf(current))
@@ -315,7 +316,7 @@ public final class Rebuild
         }
 
         final List<CorruptObjectException> corrupt = new ArrayList<>();
-        final long snapshotTxid = current.copySnapshots(snapshots, current.last().position(), corrupt::add);
+        final long snapshotTxid = current.copySnapshots(snapshots, planner.lastPosition(), corrupt::add);
         final boolean lacksSnapshot = 0 == snapshotTxid && current.beginsWithSnapshot() && !corrupt.isEmpty();
         corrupt.forEach(market::markCorrupt);
         if (lacksSnapshot)
@@ -328,7 +329,7 @@ public final class Rebuild
             writePlaceholder(market, null == existing);
         }
 
-        merged.add(index, current, current.appendBase(journal));
+        merged.add(index, current, current.appendBase(journal), planner.lastPosition());
 
         return true;
     }

@@ -16,20 +16,34 @@ final class Replanner
     private final PlannedMarket market;
     private final Journal journal;
     private final MarketPlan original;
+    private long lastPosition;
+    private boolean isReplanned;
     private long failedPosition;
     private int attempts;
 
     interface Step
     {
-        boolean run(PlannedMarket market) throws IOException;
+        boolean run() throws IOException;
     }
 
-    Replanner(final RebuildPlan source, final PlannedMarket market, final Journal journal)
+    Replanner(final RebuildPlan source, final PlannedMarket market, final Journal journal) throws IOException
     {
         this.source = source;
         this.market = market;
         this.journal = journal;
         original = market.plan();
+        lastPosition = original.last().position();
+    }
+
+    PlannedMarket market()
+    {
+        return market;
+    }
+
+    /** Returns where the market is to end. Only the first new plan extends that, or a rebuild could chase a writer for ever. */
+    long lastPosition()
+    {
+        return lastPosition;
     }
 
     /** Runs a step, and repeats it after each new plan. */
@@ -39,7 +53,7 @@ final class Replanner
         {
             try
             {
-                return step.run(market);
+                return step.run();
             }
             catch (final CorruptObjectException | NoSuchFileException ex)
             {
@@ -66,5 +80,9 @@ final class Replanner
             throw cause instanceof NoSuchFileException missing ?
                 new IOException(missing.getFile() + " was deleted from " + source + " while it was needed", cause) : cause;
         }
+
+        final long end = market.plan().last().position();
+        lastPosition = isReplanned ? Math.min(end, Math.max(lastPosition, market.plan().from() - 1)) : end;
+        isReplanned = true;
     }
 }

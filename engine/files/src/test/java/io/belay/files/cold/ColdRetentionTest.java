@@ -4,12 +4,15 @@ import io.belay.clock.Hlc;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
+import io.belay.journal.ClientWindows;
+import io.belay.journal.DeduplicationTableDiff;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
 import io.belay.journal.Remembered;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -223,6 +226,22 @@ class ColdRetentionTest extends ColdRig
         final MarketHistory rebuilt = journal.markets().get(MarketHistoryFixture.MARKET_ID);
         assertEquals(Remembered.NEW, rebuilt.clients().find(8, 1));
         assertArrayEquals(node.history.clientsAsOf(70, 66), rebuilt.clientsAsOf(70, 66));
+    }
+
+    @Test
+    void shouldPassVerificationAfterARecoveryToLongBeforeThePlaceholderWasWritten() throws IOException
+    {
+        declareStream(2, 5_000_000);
+        write(MarketHistoryFixture.of(5_040));
+        final MemoryJournal journal = new MemoryJournal(7);
+        plan(new RebuildGoal(50, RebuildGoal.ALL, false)).appendTo(journal, () -> { });
+        final MarketHistory base = new MarketHistory(MarketHistoryFixture.MARKET_ID);
+        new SnapshotObject(store, ObjectName.parse(object("32-32.snapshot"))).head.restore(base);
+        final Long2ObjectHashMap<ClientWindows> tables = new Long2ObjectHashMap<>();
+        tables.put(base.marketId(), base.clients());
+
+        assertNull(DeduplicationTableDiff.of(tables, new MarketHistory(base.marketId()), 51));
+        assertEquals(Remembered.TOO_OLD, journal.markets().get(base.marketId()).clients().find(7, 1));
     }
 
     @Test

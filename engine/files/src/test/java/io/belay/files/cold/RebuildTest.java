@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
+import io.belay.journal.MemoryJournal;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
@@ -73,6 +75,22 @@ class RebuildTest extends ColdRig
         store.delete(rest.toString());
 
         assertEquals(58, run(plan).lastTxid());
+    }
+
+    @Test
+    void shouldExtendTheEndOnlyOnceForAWriterThatKeepsMerging() throws IOException
+    {
+        node.put(store, 1, 20);
+        final RebuildPlan plan = planAll();
+        final Replanner planner = new Replanner(plan, plan.markets().get(MarketHistoryFixture.MARKET), new MemoryJournal(7));
+        for (final int end : new int[]{40, 60})
+        {
+            store.objects.clear();
+            node.put(store, 1, end);
+            planner.replan(new NoSuchFileException("merged"));
+        }
+
+        assertEquals(40, planner.lastPosition());
     }
 
     @Test
