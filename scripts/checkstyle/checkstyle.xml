@@ -22,7 +22,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="id" value="StandardError"/>
-    <property name="files" value="/src/test/|/io/belay/(cli|bench|crash|simulator)/|Main\.java$"/>
+    <property name="files" value="/src/test/|/io/belay/(cli|bench|crash|simulator)/|(Main|MavenDownload)\.java$"/>
   </module>
   <module name="TreeWalker">
     <module name="RegexpSinglelineJava">
