@@ -2,12 +2,13 @@ package io.belay;
 
 import io.belay.fixture.ClassArchive;
 import org.junit.platform.suite.api.BeforeSuite;
+import org.junit.platform.suite.api.SelectClasses;
 import org.junit.platform.suite.api.SelectPackages;
 import org.junit.platform.suite.api.Suite;
 
 /**
- * Runs the tests of the crash harness, the demos and the benchmarks in one fork, one after the other. Each starts up to a dozen
- * JVMs, and two of them at once get too little CPU time for their elections. The other forks run the lighter tests meanwhile.
+ * Runs the heaviest tests in one fork, one after the other. Each starts up to a dozen JVMs or media drivers, and two of them at
+ * once get too little CPU time for their elections. The other forks run the lighter tests meanwhile.
  * <p>
  * The POM excludes the same classes from those forks, and this class sorts first, so that the longest job starts first.
  */
@@ -15,6 +16,7 @@ import org.junit.platform.suite.api.Suite;
 @SelectPackages({
     "io.belay.crash", "io.belay.bench.change", "io.belay.bench.command", "io.belay.bench.compare", "io.belay.bench.demo",
     "io.belay.bench.engine", "io.belay.bench.files", "io.belay.bench.kv", "io.belay.bench.redis", "io.belay.bench.watch"})
+@SelectClasses(names = {"io.belay.system.InitAndUpTest", "io.belay.system.PacketCaptureTest"})
 class HeavySuiteTest
 {
     private HeavySuiteTest()
