@@ -278,7 +278,7 @@ final class ClientCore implements Session.Listener
     {
         if (inFlight.count() > 0 && nowNs - inFlight.appendTimeNs(inFlight.oldest()) > PROBE_AFTER_NS)
         {
-            ownerLocator.probe(inFlight.market(inFlight.oldest()).ownerLocation().session(), nowNs);
+            probeOwner(inFlight.market(inFlight.oldest()), nowNs);
         }
 
         final ExplicitRetries.Attempt retry =
@@ -286,8 +286,14 @@ final class ClientCore implements Session.Listener
             .unanswered(nowNs, PROBE_AFTER_NS);
         if (null != retry)
         {
-            ownerLocator.probe(retry.market().ownerLocation().session(), nowNs);
+            probeOwner(retry.market(), nowNs);
         }
+    }
+
+    private void probeOwner(final Market market, final long nowNs)
+    {
+        ownerLocator.probe(market.ownerLocation().session(), nowNs);
+        ownerLocator.onStall(market, nowNs);
     }
 
     private void resendDueRetries(final long nowNs)
@@ -556,6 +562,10 @@ final class ClientCore implements Session.Listener
         {
             ownerLocator.onOwnerLost(market, nowNs);
         }
+        else if (RefusalCode.NO_QUORUM == code || RefusalCode.JOURNAL_UNAVAILABLE == code || RefusalCode.CLOCK_CEILING == code)
+        {
+            ownerLocator.onStall(market, nowNs);
+        }
         else if (RefusalCode.CLIENT_REPLACED == code && OutcomeKind.REFUSED == kind)
         {
             market.ownerLocation().fence(BelayException.Code.REPLACED, OwnerLocator.replacedMessage(market.name()));
@@ -583,7 +593,7 @@ final class ClientCore implements Session.Listener
         if (0 == market.incarnation() && !isNewClient)
         {
             // Another node may have become the live owner.
-            ownerLocator.probe(market.ownerLocation().session(), clock.nanoTime());
+            probeOwner(market, clock.nanoTime());
 
             return false;
         }

@@ -332,6 +332,11 @@ final class OutcomeDispatcher
                 sequence, inFlight.isDue(sequence), outcome.isDurable());
             inFlight.remove(sequence);
         }
+        if (outcome.isDurable())
+        {
+            outcome.market().ownerLocation().onDurable();
+        }
+
         if (isEarlyAckPending)
         {
             deliverEarlyAck(held.set(outcome.market(), sequence, outcome.epoch(), outcome.txid(),

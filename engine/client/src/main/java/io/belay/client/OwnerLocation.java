@@ -9,6 +9,9 @@ import java.util.Set;
 final class OwnerLocation
 {
     private static final long QUERY_ALL_AFTER_NS = 100_000_000;
+    /** A shorter stall, as when a standby rejoins, does not make every client connect to every node. */
+    private static final long DOUBT_AFTER_NS = 500_000_000;
+    private static final long DOUBT_DURATION_NS = 2_000_000_000;
 
     /** The nodes that have responded that they do not own the market, since it last had an owner or was opened. */
     private final Set<String> nonOwners = new HashSet<>();
@@ -18,6 +21,9 @@ final class OwnerLocation
     private long reportedEpoch;
     private long lostNs;
     private long searchStartNs;
+    private long stallStartNs;
+    private long lastStallNs;
+    private boolean isStalled;
     private boolean isSearching;
     private boolean isFenced;
     private BelayException.Code errorCode;
@@ -56,6 +62,32 @@ final class OwnerLocation
     boolean isLost(final long nowNs)
     {
         return isSearching && (null == session || nowNs - searchStartNs >= QUERY_ALL_AFTER_NS);
+    }
+
+    /** Records that the owner does not commit this client's appends, although it may respond. */
+    void onStall(final long nowNs)
+    {
+        stallStartNs = isStalled ? stallStartNs : nowNs;
+        lastStallNs = nowNs;
+        isStalled = true;
+    }
+
+    void onDurable()
+    {
+        isStalled = false;
+    }
+
+    /** Returns whether the owner has stalled for so long that it may have been deposed without knowing it. */
+    boolean isInDoubt(final long nowNs)
+    {
+        return isStalled && null != session && lastStallNs - stallStartNs >= DOUBT_AFTER_NS &&
+            nowNs - lastStallNs < DOUBT_DURATION_NS;
+    }
+
+    /** Returns whether other nodes than the owner must be queried. */
+    boolean needsAllNodes(final long nowNs)
+    {
+        return isLost(nowNs) || isInDoubt(nowNs);
     }
 
     /** Returns the time since which the market has had no reachable owner. */

@@ -9,7 +9,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Tracks which node owns each market of a client. While an owner is unknown or unresponsive, this class repeatedly queries all
- * reachable nodes until one claims the market.
+ * reachable nodes until one claims the market. It also queries them while an owner commits nothing, because one that is cut
+ * off from the other nodes keeps its claim.
  */
 final class OwnerLocator
 {
@@ -28,6 +29,7 @@ final class OwnerLocator
     private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
     private final List<Market> searchedMarkets = new ArrayList<>();
     private final Predicate<Session> isOwner = this::isOwner;
+    private final Predicate<Market> isSettled = this::isSettled;
     private final Consumer<Session> queryAction = this::query;
     private boolean isStarted;
     private boolean isPreparing;
@@ -137,6 +139,16 @@ final class OwnerLocator
         }
     }
 
+    /** Notes that a market's owner has refused an append for lack of replicas, or leaves one waiting. */
+    void onStall(final Market market, final long timeNs)
+    {
+        market.ownerLocation().onStall(timeNs);
+        if (market.ownerLocation().isInDoubt(timeNs) && !searchedMarkets.contains(market))
+        {
+            searchedMarkets.add(market);
+        }
+    }
+
     private void startSearch(final Market market, final long timeNs)
     {
         market.ownerLocation().startSearch(timeNs);
@@ -175,7 +187,7 @@ final class OwnerLocator
             Math.max(QUERY_INTERVAL_NS, Math.min(PROBE_INTERVAL_NS, searchedMarkets.size() * INTERVAL_PER_MARKET_NS)) :
             PROBE_INTERVAL_NS);
         searchedMarkets.forEach(this::dropUnresponsiveOwner);
-        if (isPreparing || !sessions.home().isOpen() || isAnyLost())
+        if (isPreparing || !sessions.home().isOpen() || needsAllNodes())
         {
             sessions.connectAll();
             searchedMarkets.forEach(this::checkForFailure);
@@ -186,7 +198,7 @@ final class OwnerLocator
         if (!searchedMarkets.isEmpty())
         {
             lastSearchNs = timeNs;
-            searchedMarkets.removeIf((market) -> !market.ownerLocation().isSearching());
+            searchedMarkets.removeIf(isSettled);
         }
         else if (timeNs - lastSearchNs >= timeoutNs)
         {
@@ -207,11 +219,17 @@ final class OwnerLocator
         }
     }
 
+    private boolean isSettled(final Market market)
+    {
+        return !market.ownerLocation().isSearching() && !market.ownerLocation().isInDoubt(nowNs);
+    }
+
     private boolean isUrgent()
     {
         for (int i = searchedMarkets.size() - 1; i >= 0; i--)
         {
-            if (!searchedMarkets.get(i).ownerLocation().hasError())
+            final OwnerLocation location = searchedMarkets.get(i).ownerLocation();
+            if (!location.hasError() && (location.isSearching() || !location.isInDoubt(nowNs)))
             {
                 return true;
             }
@@ -220,11 +238,11 @@ final class OwnerLocator
         return false;
     }
 
-    private boolean isAnyLost()
+    private boolean needsAllNodes()
     {
         for (int i = searchedMarkets.size() - 1; i >= 0; i--)
         {
-            if (searchedMarkets.get(i).ownerLocation().isLost(nowNs))
+            if (searchedMarkets.get(i).ownerLocation().needsAllNodes(nowNs))
             {
                 return true;
             }
@@ -245,7 +263,7 @@ final class OwnerLocator
         for (int i = searchedMarkets.size() - 1; i >= 0; i--)
         {
             final Market market = searchedMarkets.get(i);
-            if (market.ownerLocation().isAt(session) || market.ownerLocation().isLost(nowNs))
+            if (market.ownerLocation().isAt(session) || market.ownerLocation().needsAllNodes(nowNs))
             {
                 isQuerySent |= session.openMarket(Session.DISCOVERY_ID, market);
             }

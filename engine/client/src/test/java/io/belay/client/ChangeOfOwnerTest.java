@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client of node alpha, whose markets move to node beta. */
 class ChangeOfOwnerTest
@@ -314,6 +316,67 @@ class ChangeOfOwnerTest
         rig.pollFor(200);
 
         assertAllDurableInOrder(3);
+    }
+
+    /** The owner is cut off from the other nodes, but not from the client, so it does not know that it was deposed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"no quorum", "no journal", "no outcome", "no incarnation"})
+    void shouldLeaveADeposedOwnerThatStillResponds(final String symptom)
+    {
+        rig.context.resendBufferLength(10_000);
+        alpha.incarnation = "no incarnation".equals(symptom) ? 0 : 7;
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.isOwner = true;
+        beta.epoch = 6;
+        alpha.answersAtOnce = !"no outcome".equals(symptom);
+        alpha.refusal = "no journal".equals(symptom) ? FakeNode.JOURNAL_UNAVAILABLE : FakeNode.NO_QUORUM;
+        final long startNs = rig.nowNs;
+
+        assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
+        assertEquals(List.of(1L), sequences(beta));
+        assertTrue(rig.nowNs - startNs < 1_500_000_000L, () -> (rig.nowNs - startNs) + " ns");
+    }
+
+    @Test
+    void shouldLeaveADeposedOwnerIfAppendsAreRareAndNotResent()
+    {
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.isOwner = true;
+        beta.epoch = 6;
+        alpha.answersAtOnce = true;
+        alpha.refusal = FakeNode.NO_QUORUM;
+        for (int i = 0; i < 3; i++)
+        {
+            rig.append(market, 8);
+            rig.pollFor(10_000);
+        }
+
+        assertEquals(List.of(3L), sequences(beta));
+    }
+
+    @Test
+    void shouldAskNoOtherNodeAfterBriefRefusalsNorMoveToALowerEpoch()
+    {
+        rig.context.resendBufferLength(10_000);
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.isOwner = true;
+        beta.epoch = 4;
+        alpha.answersAtOnce = true;
+        for (final int refusingMs : new int[]{300, 300, 300, 3_000})
+        {
+            assertEquals(List.of(), beta.openedMarkets);
+            alpha.refusal = FakeNode.NO_QUORUM;
+            rig.append(market, 8);
+            rig.pollFor(refusingMs);
+            alpha.refusal = 0;
+            rig.pollFor(100);
+        }
+
+        assertAllDurableInOrder(4);
+        assertEquals(List.of(), sequences(beta));
     }
 
     /** An earlier process never learned the outcome of the append. */
