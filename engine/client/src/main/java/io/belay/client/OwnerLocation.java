@@ -19,6 +19,8 @@ final class OwnerLocation
     private long epoch;
     private String ownerName = "";
     private long reportedEpoch;
+    /** The epoch of the previous owner if it was left in doubt. Its response to the last query must not undo that. */
+    private long abandonedEpoch;
     private long lostNs;
     private long searchStartNs;
     private long stallStartNs;
@@ -98,13 +100,21 @@ final class OwnerLocation
 
     /**
      * Processes a node's claim to own the market. A deposed owner may still make that claim, so replacing the current owner
-     * requires a higher epoch.
+     * requires a higher epoch. An owner that is in doubt is left for any other claim, because a node that restarts while it is
+     * cut off can propose a higher epoch than the real owner has.
      *
      * @return true if the known owner has changed.
      */
-    boolean onOwnershipClaim(final Session owner, final long ofEpoch)
+    boolean onOwnershipClaim(final Session owner, final long ofEpoch, final long nowNs)
     {
-        final boolean isOwnerChange = !isFenced && owner != session && (null == session || ofEpoch > epoch);
+        final boolean isNewer = ofEpoch > epoch && ofEpoch != abandonedEpoch;
+        final boolean isOwnerChange = !isFenced && owner != session && (null == session || isNewer || isInDoubt(nowNs));
+        if (isOwnerChange)
+        {
+            abandonedEpoch = isInDoubt(nowNs) ? epoch : 0;
+            isStalled = false;
+        }
+
         if (isOwnerChange || owner == session)
         {
             session = owner;

@@ -367,7 +367,7 @@ final class OwnerLocator
                 prepareForHandover(timeNs);
             }
 
-            return location.onOwnershipClaim(session, epoch);
+            return location.onOwnershipClaim(session, epoch, timeNs);
         }
 
         location.onOwnershipDenied(session.nodeName());

@@ -357,7 +357,7 @@ class ChangeOfOwnerTest
     }
 
     @Test
-    void shouldAskNoOtherNodeAfterBriefRefusalsNorMoveToALowerEpoch()
+    void shouldAskNoOtherNodeAfterBriefRefusalsButThenTryEvenALowerEpoch()
     {
         rig.context.resendBufferLength(10_000);
         final Market market = rig.connect().market();
@@ -376,7 +376,30 @@ class ChangeOfOwnerTest
         }
 
         assertAllDurableInOrder(4);
-        assertEquals(List.of(), sequences(beta));
+        assertEquals(List.of(4L), sequences(beta));
+    }
+
+    /** A node that restarts while it is cut off proposes an epoch, which can be higher than the owner's. */
+    @Test
+    void shouldReturnToTheOwnerFromANodeThatCannotEstablishItsHigherEpoch()
+    {
+        rig.context.resendBufferLength(10_000);
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.isOwner = true;
+        beta.epoch = 6;
+        beta.refusal = FakeNode.NO_QUORUM;
+        alpha.answersAtOnce = true;
+        alpha.refusal = FakeNode.JOURNAL_UNAVAILABLE;
+        rig.append(market, 8);
+        rig.pollFor(800);
+        assertEquals("beta", market.ownerName());
+
+        alpha.refusal = 0;
+        rig.pollFor(1_000);
+
+        assertAllDurableInOrder(1);
+        assertEquals("alpha", market.ownerName());
     }
 
     /** An earlier process never learned the outcome of the append. */
