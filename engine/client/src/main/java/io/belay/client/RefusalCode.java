@@ -55,7 +55,7 @@ public enum RefusalCode
     CLIENT_REPLACED(15),
     /**
      * The market's deduplication table no longer contains this client id, although the client may have appended before. Connect
-     * with a new client id.
+     * without a fixed client id, so that the library chooses a new one.
      */
     CLIENT_FORGOTTEN(16),
     /**
