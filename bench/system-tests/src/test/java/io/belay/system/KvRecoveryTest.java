@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
@@ -221,19 +222,44 @@ class KvRecoveryTest
     }
 
     @Test
+    void shouldLeaveReplicaOfFormerOwnerWhenClientOnlyReadsAppliedData()
+    {
+        cluster = Cluster.withDriver(directory).withStore(STORE);
+        final BelayStore reader = cluster.startAll().stores().connect(STORE);
+        reader.upgrade(Set.of()); // A later upgrade would send the reader a status.
+        awaitEqual(reader);
+        reader.put("a", "before");
+        cluster.alpha().close();
+        cluster.market(STORE).operate("promote", BETA, "--accept-loss");
+        cluster.stores().connect(STORE).put("a", "after");
+
+        Await.until("the reader sees the new owner's write", () -> "after".equals(reader.applied().get("a").text()));
+    }
+
+    /** Without its standby, an owner reaches its clock ceiling within seconds. It refuses a command that arrives after that. */
+    private CommandRun addWhileStandbyIsDown(final BelayStore store)
+    {
+        store.put("live", "");
+        awaitEqual(store);
+        cluster.beta().close();
+        final CommandRun run = belayKv("txn", "add cash 5", "--timeout", "2s", "--json");
+        cluster.start(BETA);
+
+        return run;
+    }
+
+    @Test
     void shouldResolveUnknownOutcomeOfCliTransactionExactlyOnce() throws IOException
     {
         cluster = Cluster.withDriver(directory).withStore(STORE)
             .with("belay.replica.timeout", "1m"); // Once the standby has timed out, writes are refused rather than UNKNOWN.
-        awaitEqual(cluster.startAll().stores().connect(STORE));
-        cluster.beta().close();
+        final BelayStore store = cluster.startAll().stores().connect(STORE);
         final List<Path> kept = new ArrayList<>();
-        Await.until("a write is in doubt", () -> Stream.of(belayKv("txn", "add cash 5", "--timeout", "2s", "--json"))
+        Await.until("a write is in doubt", () -> Stream.of(addWhileStandbyIsDown(store))
             .filter((run) -> 5 == run.code() && run.err().contains("belay kv resend --store limits /"))
             .anyMatch((run) -> kept.add(Path.of(run.out().strip().replaceFirst(".*\"resend\":\"(.*)\"}", "$1")))));
         final Path file = Files.move(kept.get(0), directory.resolve("doubt"));
         final String content = Files.readString(file, ISO_8859_1);
-        cluster.start(BETA);
 
         for (final String wrong : List.of("", "other" + content.substring(STORE.length()), content.substring(0, 60)))
         {

@@ -105,6 +105,11 @@ final class PageReader
     void request(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
         register(0);
+        if (ReadMode.APPLIED == mode)
+        {
+            requests.onAppliedRead();
+        }
+
         requestEnd = read.ticket(ticket).mode(mode)
             .timestamp(ReadMode.AT == mode ? timestamp : Math.max(timestamp, requests.highestTimestamp()))
             .putFrom(from, 0, from.length).putTo(to, 0, to.length).limit();

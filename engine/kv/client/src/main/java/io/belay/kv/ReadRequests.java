@@ -27,6 +27,7 @@ final class ReadRequests
     private long checkedNs;
     private long allSentNs;
     private boolean hasRepeated;
+    private boolean hasReadApplied;
 
     ReadRequests(final ReplicaSelector replicas)
     {
@@ -74,6 +75,20 @@ final class ReadRequests
     {
         final boolean result = hasRepeated;
         hasRepeated = false;
+
+        return result;
+    }
+
+    void onAppliedRead()
+    {
+        hasReadApplied = true;
+    }
+
+    /** Returns whether a request that needs no owner has been made since the last call. */
+    boolean takeHasReadApplied()
+    {
+        final boolean result = hasReadApplied;
+        hasReadApplied = false;
 
         return result;
     }

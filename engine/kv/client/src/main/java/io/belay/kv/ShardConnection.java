@@ -79,8 +79,9 @@ final class ShardConnection implements ReplicaSelector.Listener
         {
             replicas.probeIfDue(nowNs);
         }
-        else if (watchCount > 0)
+        else if (watchCount > 0 || (readRequests.takeHasReadApplied() && !replicas.isFresh(nowNs)))
         {
+            // The replica of a former owner would keep responding at once, with the data that it had.
             replicas.probeIfDue(nowNs, WATCH_PROBE_NS);
         }
 
