@@ -36,6 +36,16 @@
       <validValue name="READ_ONLY">3</validValue>
       <validValue name="STOPPED">4</validValue>
     </enum>
+    <type name="secretName" primitiveType="char" length="32"/>
+    <enum name="SessionCode" encodingType="uint8">
+      <validValue name="OPEN">0</validValue>
+      <validValue name="CLOSED">1</validValue>
+      <validValue name="TIMEOUT">2</validValue>
+      <validValue name="TERMINATED">3</validValue>
+      <validValue name="OTHER_PRINCIPAL">4</validValue>
+      <validValue name="UNKNOWN_MESSAGE">5</validValue>
+      <validValue name="TABLE_FULL">6</validValue>
+    </enum>
   </types>
   <!-- 0xA0E0 -->
   <sbe:message name="RunnerTerm" id="41184" description="Frame: a replica asks to become the primary; the frame's txid is the term">
@@ -81,6 +91,20 @@
     <field name="txid" id="1" type="int64"/>
     <field name="timeMs" id="2" type="int64" description="Timestamp of the last frame that the snapshot includes"/>
     <field name="commandCount" id="3" type="int64" description="Number of commands that the snapshot includes"/>
+  </sbe:message>
+  <!-- 0xA0E6 -->
+  <sbe:message name="RunnerTimedTick" id="41190" description="Frame, from format 2: a RunnerTick with the primary's clocks">
+    <field name="timeMs" id="1" type="int64" description="The log's time as the primary measures it"/>
+    <field name="elapsedMs" id="2" type="int64" description="The clock of delays, which follows the primary's monotonic clock"/>
+    <field name="seenTxid" id="3" type="int64" description="The last frame that the primary had applied when it read the clocks"/>
+    <field name="outputMarketId" id="4" type="int64" description="0: the primary has no output market"/>
+    <field name="outputLengthMax" id="5" type="int32"/>
+    <field name="followsTimestamps" id="6" type="Flag" description="Whether the timestamps of frames agree with timeMs"/>
+    <data name="tick" id="30" type="bytesEncoding" description="A RunnerTick"/>
+  </sbe:message>
+  <!-- 0xA0E7 -->
+  <sbe:message name="RunnerSnapshotRequest" id="41191" description="Frame: an operator asks for a snapshot">
+    <field name="atPrimary" id="1" type="Flag"/>
   </sbe:message>
   <!-- 0xA0E8 -->
   <sbe:message name="RunnerHello" id="41192" description="Gateway to replica, every 100 ms: requests a status, and the replies">
@@ -139,5 +163,85 @@
     <data name="name" id="31" type="textEncoding"/>
     <data name="node" id="32" type="textEncoding"/>
     <data name="problem" id="33" type="textEncoding"/>
+  </sbe:message>
+  <!-- 0xA0EC -->
+  <sbe:message name="RunnerSessionOpen" id="41196" description="Frame, from format 2: a RunnerOpen with an authenticated sender, a timeout and messages">
+    <field name="sender" id="1" type="int32" description="Set by the node: a hash of the name of the client's secret; 0: a local client or a node"/>
+    <field name="timeoutMs" id="2" type="int32" description="0: the session never times out"/>
+    <field name="instance" id="3" type="int64"/>
+    <field name="seenTxid" id="4" type="int64"/>
+    <field name="firstSequence" id="5" type="int64"/>
+    <field name="firstMessage" id="6" type="int64" description="0: the first one that the gateway has not confirmed"/>
+    <field name="principal" id="7" type="secretName" description="Set by the node: the name of the client's secret"/>
+    <field name="receivesMessages" id="8" type="Flag"/>
+    <data name="name" id="30" type="textEncoding"/>
+  </sbe:message>
+  <!-- 0xA0ED -->
+  <sbe:message name="RunnerSessionCommand" id="41197" description="Frame, from format 2: a command of a session that began with a RunnerSessionOpen">
+    <field name="sender" id="1" type="int32" description="Set by the node: a hash of the name of the client's secret; 0: a local client or a node"/>
+    <field name="unanswered" id="2" type="int32" description="Number of commands without a reply, including this one"/>
+    <field name="session" id="3" type="int64"/>
+    <field name="sequence" id="4" type="int64"/>
+    <data name="bytes" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0EE -->
+  <sbe:message name="RunnerConfirm" id="41198" description="Frame, from format 2: a gateway confirms its messages, and may close its session">
+    <field name="sender" id="1" type="int32" description="Set by the node: a hash of the name of the client's secret; 0: a local client or a node"/>
+    <field name="session" id="2" type="int64"/>
+    <field name="lastMessage" id="3" type="int64"/>
+    <field name="closes" id="4" type="Flag"/>
+  </sbe:message>
+  <!-- 0xA0EF -->
+  <sbe:message name="RunnerTimeout" id="41199" description="Frame, from format 2: the primary closes a silent session; ignored outside its term">
+    <field name="term" id="1" type="int64"/>
+    <field name="session" id="2" type="int64"/>
+    <field name="usedTxid" id="3" type="int64" description="The session's last frame; the timeout is ignored if there is a later one"/>
+  </sbe:message>
+  <!-- 0xA0F0 -->
+  <sbe:message name="RunnerSessionHello" id="41200" description="Gateway to replica: a RunnerHello that also requests the messages">
+    <field name="lastMessage" id="1" type="int64" description="The gateway has the messages up to this number; -1: it wants none yet"/>
+    <data name="hello" id="30" type="bytesEncoding" description="A RunnerHello"/>
+  </sbe:message>
+  <!-- 0xA0F1 -->
+  <sbe:message name="RunnerSessionStatus" id="41201" description="Replica to a gateway that has sent a RunnerSessionHello: a RunnerStatus with the state of the session">
+    <field name="confirmedMessage" id="1" type="int64"/>
+    <field name="lastMessage" id="2" type="int64"/>
+    <field name="format" id="3" type="int32" description="Format of the gateway's session; without one, that of the log"/>
+    <field name="code" id="4" type="SessionCode" description="Why the session was closed or refused; otherwise OPEN"/>
+    <data name="status" id="30" type="bytesEncoding" description="A RunnerStatus"/>
+  </sbe:message>
+  <!-- 0xA0F2 -->
+  <sbe:message name="RunnerOrderedReply" id="41202" description="Primary to gateway: a reply that follows a message">
+    <field name="afterMessage" id="1" type="int64"/>
+    <data name="reply" id="30" type="bytesEncoding" description="A RunnerReply"/>
+  </sbe:message>
+  <!-- 0xA0F3 -->
+  <sbe:message name="RunnerMessage" id="41203" description="Primary to gateway: a message of the state machine; also stored in snapshots">
+    <field name="number" id="1" type="int64"/>
+    <field name="afterSequence" id="2" type="int64" description="The message follows the reply with this sequence"/>
+    <field name="epoch" id="3" type="int64"/>
+    <field name="txid" id="4" type="int64"/>
+    <data name="bytes" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0F4 -->
+  <sbe:message name="RunnerQuery" id="41204" description="Gateway to primary: a query, which is repeated until it has an answer">
+    <field name="connection" id="1" type="int64"/>
+    <field name="number" id="2" type="int64"/>
+    <data name="bytes" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0F5 -->
+  <sbe:message name="RunnerAnswer" id="41205" description="Primary to gateway: the answer to a query">
+    <field name="number" id="1" type="int64"/>
+    <field name="txid" id="2" type="int64" description="The last frame that the answer reflects"/>
+    <field name="failed" id="3" type="Flag" description="Whether the bytes are the text of an error"/>
+    <data name="bytes" id="30" type="bytesEncoding"/>
+  </sbe:message>
+  <!-- 0xA0F6 -->
+  <sbe:message name="RunnerReadiness" id="41206" description="Node to node, at every heartbeat: the state of the replica beside the sender">
+    <field name="marketId" id="1" type="int64"/>
+    <field name="outputMarketId" id="2" type="int64" description="0: none, or unknown"/>
+    <field name="fromNodeId" id="3" type="int32"/>
+    <field name="toNodeId" id="4" type="int32"/>
+    <field name="readiness" id="5" type="int32" description="0: not ready; 1: standby; 2: primary; otherwise unknown"/>
   </sbe:message>
 </sbe:messageSchema>

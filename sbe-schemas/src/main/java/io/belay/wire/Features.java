@@ -29,6 +29,8 @@ public final class Features
 
     /** OutcomeRange alone, between client and node. Unlike {@link #APPEND_BATCH}, it does not lead to stored batches. */
     public static final long OUTCOME_RANGE = 1L << 7;
+    /** RunnerReadiness, between nodes. */
+    public static final long RUNNER_READINESS = 1L << 8;
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;

@@ -4,16 +4,30 @@ import io.belay.sbe.runner.Flag;
 import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.ReplyCode;
 import io.belay.sbe.runner.RoleCode;
+import io.belay.sbe.runner.RunnerAnswerEncoder;
 import io.belay.sbe.runner.RunnerCloseEncoder;
 import io.belay.sbe.runner.RunnerCommandEncoder;
+import io.belay.sbe.runner.RunnerConfirmEncoder;
 import io.belay.sbe.runner.RunnerHelloEncoder;
+import io.belay.sbe.runner.RunnerMessageEncoder;
 import io.belay.sbe.runner.RunnerOpenEncoder;
+import io.belay.sbe.runner.RunnerOrderedReplyEncoder;
+import io.belay.sbe.runner.RunnerQueryEncoder;
+import io.belay.sbe.runner.RunnerReadinessEncoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerReplyEncoder;
+import io.belay.sbe.runner.RunnerSessionCommandEncoder;
+import io.belay.sbe.runner.RunnerSessionHelloEncoder;
+import io.belay.sbe.runner.RunnerSessionOpenEncoder;
+import io.belay.sbe.runner.RunnerSessionStatusEncoder;
 import io.belay.sbe.runner.RunnerSnapshotEncoder;
+import io.belay.sbe.runner.RunnerSnapshotRequestEncoder;
 import io.belay.sbe.runner.RunnerStatusEncoder;
 import io.belay.sbe.runner.RunnerTermEncoder;
 import io.belay.sbe.runner.RunnerTickEncoder;
+import io.belay.sbe.runner.RunnerTimedTickEncoder;
+import io.belay.sbe.runner.RunnerTimeoutEncoder;
+import io.belay.sbe.runner.SessionCode;
 import org.agrona.MutableDirectBuffer;
 
 /** The frames and messages of replicated state machines. */
@@ -39,6 +53,19 @@ final class RunnerSamples
         samples.add("runner/RunnerStatus", this::status);
         samples.add("runner/RunnerReply", this::reply);
         samples.add("runner/RunnerReplica", this::replica);
+        samples.add("runner/RunnerTimedTick", this::timedTick);
+        samples.add("runner/RunnerSnapshotRequest", this::snapshotRequest);
+        samples.add("runner/RunnerSessionOpen", this::sessionOpen);
+        samples.add("runner/RunnerSessionCommand", this::sessionCommand);
+        samples.add("runner/RunnerConfirm", this::confirm);
+        samples.add("runner/RunnerTimeout", this::timeout);
+        samples.add("runner/RunnerSessionHello", this::sessionHello);
+        samples.add("runner/RunnerSessionStatus", this::sessionStatus);
+        samples.add("runner/RunnerOrderedReply", this::orderedReply);
+        samples.add("runner/RunnerMessage", this::message);
+        samples.add("runner/RunnerQuery", this::query);
+        samples.add("runner/RunnerAnswer", this::answer);
+        samples.add("runner/RunnerReadiness", this::readiness);
     }
 
     private int term(final MutableDirectBuffer buffer)
@@ -171,6 +198,139 @@ final class RunnerSamples
             .name("name")
             .node("node")
             .problem("problem")
+            .limit();
+    }
+
+    private int timedTick(final MutableDirectBuffer buffer)
+    {
+        return new RunnerTimedTickEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .timeMs(samples.nextLong())
+            .elapsedMs(samples.nextLong())
+            .seenTxid(samples.nextLong())
+            .outputMarketId(samples.nextLong())
+            .outputLengthMax(samples.nextInt())
+            .followsTimestamps(Flag.T)
+            .putTick(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int snapshotRequest(final MutableDirectBuffer buffer)
+    {
+        return new RunnerSnapshotRequestEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .atPrimary(Flag.T)
+            .limit();
+    }
+
+    private int sessionOpen(final MutableDirectBuffer buffer)
+    {
+        return new RunnerSessionOpenEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .sender(samples.nextInt())
+            .timeoutMs(samples.nextInt())
+            .instance(samples.nextLong())
+            .seenTxid(samples.nextLong())
+            .firstSequence(samples.nextLong())
+            .firstMessage(samples.nextLong())
+            .principal("principal")
+            .receivesMessages(Flag.T)
+            .name("name")
+            .limit();
+    }
+
+    private int sessionCommand(final MutableDirectBuffer buffer)
+    {
+        return new RunnerSessionCommandEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .sender(samples.nextInt())
+            .unanswered(samples.nextInt())
+            .session(samples.nextLong())
+            .sequence(samples.nextLong())
+            .putBytes(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int confirm(final MutableDirectBuffer buffer)
+    {
+        return new RunnerConfirmEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .sender(samples.nextInt())
+            .session(samples.nextLong())
+            .lastMessage(samples.nextLong())
+            .closes(Flag.T)
+            .limit();
+    }
+
+    private int timeout(final MutableDirectBuffer buffer)
+    {
+        return new RunnerTimeoutEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .term(samples.nextLong())
+            .session(samples.nextLong())
+            .usedTxid(samples.nextLong())
+            .limit();
+    }
+
+    private int sessionHello(final MutableDirectBuffer buffer)
+    {
+        return new RunnerSessionHelloEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .lastMessage(samples.nextLong())
+            .putHello(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int sessionStatus(final MutableDirectBuffer buffer)
+    {
+        return new RunnerSessionStatusEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .confirmedMessage(samples.nextLong())
+            .lastMessage(samples.nextLong())
+            .format(samples.nextInt())
+            .code(SessionCode.TIMEOUT)
+            .putStatus(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int orderedReply(final MutableDirectBuffer buffer)
+    {
+        return new RunnerOrderedReplyEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .afterMessage(samples.nextLong())
+            .putReply(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int message(final MutableDirectBuffer buffer)
+    {
+        return new RunnerMessageEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .number(samples.nextLong())
+            .afterSequence(samples.nextLong())
+            .epoch(samples.nextLong())
+            .txid(samples.nextLong())
+            .putBytes(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int query(final MutableDirectBuffer buffer)
+    {
+        return new RunnerQueryEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .connection(samples.nextLong())
+            .number(samples.nextLong())
+            .putBytes(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int answer(final MutableDirectBuffer buffer)
+    {
+        return new RunnerAnswerEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .number(samples.nextLong())
+            .txid(samples.nextLong())
+            .failed(Flag.T)
+            .putBytes(SampleMessages.bytes(5), 0, 5)
+            .limit();
+    }
+
+    private int readiness(final MutableDirectBuffer buffer)
+    {
+        return new RunnerReadinessEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .marketId(samples.nextLong())
+            .outputMarketId(samples.nextLong())
+            .fromNodeId(samples.nextInt())
+            .toNodeId(samples.nextInt())
+            .readiness(samples.nextInt())
             .limit();
     }
 }
