@@ -2,6 +2,7 @@ package io.belay.driver;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
@@ -82,7 +83,8 @@ final class Endpoints
         if (null != socketListener || null != link || !hasOwnSupplier)
         {
             final Endpoints endpoints = new Endpoints(context, socketListener, link,
-                servesClients ? new RequestSessions(SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs()) : null,
+                !servesClients ? null : new RequestSessions(
+                    SystemNanoClock.INSTANCE, 2 * context.imageLivenessTimeoutNs(), Path.of(context.aeronDirectoryName())),
                 offload);
             context.sendChannelEndpointSupplier(endpoints::newSendEndpoint)
                 .receiveChannelEndpointSupplier(endpoints::newReceiveEndpoint);

@@ -6,6 +6,9 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.concurrent.NanoClock;
 
+import java.nio.file.Path;
+import java.util.function.IntPredicate;
+
 /**
  * Records which secret opened each Aeron session on a request stream. Only the driver's receiver modifies the table, so it reads
  * without locking. Other threads must use {@link #findFromAnyThread}.
@@ -19,6 +22,8 @@ final class RequestSessions
     private final Long2LongCounterMap countByHolder = new Long2LongCounterMap(0);
     private final NanoClock clock;
     private final long timeoutNs;
+    private final PublishedSenders senders;
+    private final IntPredicate isActive = byId::containsKey;
     private long lastSweepNs;
 
     /** One stream of a client. It is listed under the ids of its two newest publications. */
@@ -50,8 +55,9 @@ final class RequestSessions
      *
      * @param timeoutNs the inactivity after which a session may be evicted; must exceed Aeron's image liveness timeout.
      */
-    RequestSessions(final NanoClock clock, final long timeoutNs)
+    RequestSessions(final NanoClock clock, final long timeoutNs, final Path driverDirectory)
     {
+        senders = new PublishedSenders(driverDirectory);
         this.clock = clock;
         this.timeoutNs = timeoutNs;
         lastSweepNs = clock.nanoTime();
@@ -90,7 +96,8 @@ final class RequestSessions
 
     private synchronized boolean add(final int sessionId, final Secret secret, final long nowNs)
     {
-        if (secret.isClient() && countByHolder.get(secret.holder()) >= SESSIONS_PER_CLIENT_MAX)
+        if ((secret.isClient() && countByHolder.get(secret.holder()) >= SESSIONS_PER_CLIENT_MAX) ||
+            !senders.add(sessionId, secret))
         {
             return false;
         }
@@ -110,6 +117,7 @@ final class RequestSessions
     private synchronized void sweep(final long nowNs)
     {
         lastSweepNs = nowNs;
+        senders.sweep(isActive);
         countByHolder.clear();
         for (final Int2ObjectHashMap<Session>.ValueIterator all = byId.values().iterator(); all.hasNext();)
         {

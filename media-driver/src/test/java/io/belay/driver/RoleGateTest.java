@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -19,7 +20,9 @@ import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import io.belay.transport.internal.SessionIds;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which frames a driver accepts, and which secret it answers with. {@code RolesTest} of the node tries the real ports. */
 class RoleGateTest
@@ -41,9 +44,18 @@ class RoleGateTest
     private long nowNs;
     private final DatagramEncryptor datagramEncryptor = new DatagramEncryptor(() -> keyring, () -> 0);
     private int refusalCount;
-    private final RoleGate gate =
-        new RoleGate(() -> keyring, new RequestSessions(() -> nowNs, TIMEOUT_NS), (secret, id) -> refusalCount++);
-    private final RoleGate.Publications publications = gate.new Publications();
+    @TempDir
+    private Path directory;
+    private RoleGate gate;
+    private RoleGate.Publications publications;
+
+    @BeforeEach
+    void createGate()
+    {
+        gate =
+            new RoleGate(() -> keyring, new RequestSessions(() -> nowNs, TIMEOUT_NS, directory), (secret, id) -> refusalCount++);
+        publications = gate.new Publications();
+    }
 
     private static Secret secret(final String text, final Role role, final String name)
     {

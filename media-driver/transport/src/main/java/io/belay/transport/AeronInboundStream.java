@@ -10,9 +10,11 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -26,10 +28,14 @@ final class AeronInboundStream implements InboundStream
 {
     private static final long ENDPOINT_PARK_NS = 1_000_000;
     private static final int MESSAGE_BYTES = 2048;
+    private static final int SENDER_NAMES_MAX = 4096;
 
     private final SourceEvents events;
     private final SpySubscriptions spies;
     private final Sleeper sleeper;
+    private final Aeron aeron;
+    /** By the correlation id of the image, which is never reused. */
+    private final Long2ObjectHashMap<String> senderNames = new Long2ObjectHashMap<>();
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
     private final ControlledFragmentHandler fragments = this::onFragment;
 
@@ -59,6 +65,7 @@ final class AeronInboundStream implements InboundStream
         spies = new SpySubscriptions(aeron, this::onImageAvailable, this::onImageUnavailable);
         events = new SourceEvents(listener, spies);
         this.sleeper = sleeper;
+        this.aeron = aeron;
     }
 
     /** Sets the subscription. This is a separate step, because Aeron may report images before it returns the subscription. */
@@ -145,6 +152,24 @@ final class AeronInboundStream implements InboundStream
     public String replyChannel(final String channel)
     {
         return null == handler || null == image ? channel : Channels.replyTo(image.sessionId(), channel);
+    }
+
+    @Override
+    public String senderName()
+    {
+        String name = null == handler || null == image ? "" : senderNames.get(image.correlationId());
+        if (null == name)
+        {
+            if (senderNames.size() >= SENDER_NAMES_MAX)
+            {
+                senderNames.clear();
+            }
+
+            name = new SenderNames(aeron.context().aeronDirectory().toPath()).read(image.sessionId());
+            senderNames.put(image.correlationId(), name);
+        }
+
+        return name;
     }
 
     @Override

@@ -43,6 +43,16 @@ public interface InboundStream extends AutoCloseable
         return channel;
     }
 
+    /**
+     * Returns the name of the secret with the role {@code append} that has authenticated the message that is being handled.
+     *
+     * @return an empty string if the sender has any other secret, or none. Outside a handler of this stream, it is also empty.
+     */
+    default String senderName()
+    {
+        return "";
+    }
+
     /** Returns whether a poll stops at the end of a term buffer, even if the next term already contains messages. */
     default boolean stopsAtEndOfTerm()
     {
