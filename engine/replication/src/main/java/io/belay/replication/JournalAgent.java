@@ -105,7 +105,7 @@ public final class JournalAgent implements Agent
         return new ReplicaView(core.add(market.marketId(), market.name(), market.ownerNodeId()));
     }
 
-    /** See {@link ReplicaCore#keepLeasePromises}. Must be called before the agent starts. */
+    /** See {@link ReplicaCore#keepLeasePromises}. Once the agent has started, only its thread may call this. */
     void keepLeasePromises(final long marketId, final NanoClock clock, final boolean isGranting, final long replicaTimeoutNs)
     {
         core.keepLeasePromises(marketId, clock, isGranting, replicaTimeoutNs);
@@ -135,6 +135,12 @@ public final class JournalAgent implements Agent
     void announceRepair()
     {
         acks.announceRepair();
+    }
+
+    /** See {@link AckPublisher#announceReadiness}. Once the agent has started, only its thread may call this. */
+    public void announceReadiness()
+    {
+        acks.announceReadiness();
     }
 
     /**

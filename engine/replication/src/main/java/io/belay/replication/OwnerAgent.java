@@ -15,6 +15,7 @@ import io.belay.replication.feed.CatchUp;
 import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.WalPublisher;
+import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.CommandAuthoriser;
@@ -134,7 +135,14 @@ public final class OwnerAgent implements Agent
         ackAdapter = new AckAdapter(markets, links, malformedMessages, nanoClock);
         clientAdapter = new ClientAdapter(clients, commands, malformedMessages);
         peerAdapter = new PeerAdapter(node, nodes, markets, malformedMessages);
-        remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, malformedMessages);
+        remoteRequests = new RemoteRequestFilter(clientAdapter, sessions, malformedMessages,
+            new SenderAuthentication(markets::isCommandMarket), () -> remoteAppendStream.senderName());
+    }
+
+    /** Returns what this agent knows of the local replicas of state machines. Thread-safe. */
+    public SharedMachines machines()
+    {
+        return node.machines;
     }
 
     /**
@@ -202,7 +210,7 @@ public final class OwnerAgent implements Agent
         return new OwnerView(market);
     }
 
-    /** Enables the read lease of a market that has been added. Must be called before the agent starts. */
+    /** Enables the read lease of a market that has been added. Once the agent has started, only its thread may. */
     void enableReadLease(final long marketId, final ReadLease published, final EpochClock wallClock)
     {
         markets.get(marketId).enableReadLease(node, published, wallClock);

@@ -37,6 +37,8 @@ final class PlainStreams
     {
         final long marketId;
         final SharedMarketStates.SharedState sharedState;
+        /** False for an output market, which is a plain stream only for as long as no consumer stores snapshots of it. */
+        boolean isDeclared = true;
         SnapshotHead handled;
         boolean isHeld;
         long heldNs;
@@ -70,6 +72,16 @@ final class PlainStreams
         guard.retainAllUntilUpdate();
     }
 
+    void addOutputMarket(final long marketId, final SharedMarketStates.SharedState sharedState)
+    {
+        if (streams.stream().noneMatch((stream) -> marketId == stream.marketId))
+        {
+            final PlainStream stream = new PlainStream(marketId, sharedState);
+            stream.isDeclared = false;
+            streams.add(stream);
+        }
+    }
+
     void doWork(final long nowNs)
     {
         for (int i = 0; i < streams.size(); i++)
@@ -85,7 +97,12 @@ final class PlainStreams
             if (stream.isHeld && nowNs - stream.heldNs >= HOLD_NS)
             {
                 stream.isHeld = false;
-                guard.onNoSnapshot(stream.marketId);
+                onStored.accept(stream.marketId); // This replaces the hold with what the market's newest snapshot needs.
+            }
+
+            if (!stream.isDeclared)
+            {
+                continue;
             }
 
             // No reader has seen the uncommitted frames. A node that is not a replica would never learn of their commit.
@@ -102,7 +119,9 @@ final class PlainStreams
     {
         final long txid = missing.numbers().txid();
         final long expiredTxid = Math.max(journal.firstTxid(stream.marketId) - 1, stream.sharedState.baseTxid());
-        if (0 == txid || txid > expiredTxid || null != store.newest(stream.marketId, txid))
+        final boolean hasState = !stream.isDeclared &&
+            store.list(stream.marketId).stream().anyMatch((snapshot) -> !PlaceholderSnapshot.isPlaceholder(snapshot.sha256()));
+        if (hasState || 0 == txid || txid > expiredTxid || null != store.newest(stream.marketId, txid))
         {
             return;
         }

@@ -12,6 +12,8 @@ import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 
+import java.util.function.Supplier;
+
 /**
  * Prevents a remote client from impersonating a local one, which may issue operator commands. The client secret authorises
  * appends only.
@@ -21,11 +23,20 @@ final class RemoteRequestFilter implements MessageHandler
     private final MessageHandler delegate;
     private final ClientSessions sessions;
     private final MalformedMessages malformedMessages;
+    private final SenderAuthentication authentication;
+    private final Supplier<String> senderName;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final CommandRequestDecoder command = new CommandRequestDecoder();
 
-    RemoteRequestFilter(final MessageHandler delegate, final ClientSessions sessions, final MalformedMessages malformedMessages)
+    RemoteRequestFilter(
+        final MessageHandler delegate,
+        final ClientSessions sessions,
+        final MalformedMessages malformedMessages,
+        final SenderAuthentication authentication,
+        final Supplier<String> senderName)
     {
+        this.authentication = authentication;
+        this.senderName = senderName;
         this.delegate = delegate;
         this.sessions = sessions;
         this.malformedMessages = malformedMessages;
@@ -38,6 +49,12 @@ final class RemoteRequestFilter implements MessageHandler
         {
             malformedMessages.add("a remote client", "a request that only local clients may send");
 
+            return true;
+        }
+
+        if (!authentication.authenticate(buffer, offset, length, senderName.get()))
+        {
+            malformedMessages.add("a remote client", "a frame or snapshot that only the replicas of a state machine may send");
             return true;
         }
 

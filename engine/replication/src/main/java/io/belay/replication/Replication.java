@@ -197,13 +197,32 @@ public final class Replication
     public void readLeases(
         final MarketDefinition market, final boolean isEnabled, final ReadLease published, final EpochClock wallClock)
     {
-        final boolean failsOverQuickly = 0 != market.failoverAfterNs() && market.failoverAfterNs() < 2 * ReadLease.PROMISE_NS;
-        final boolean isUsed = isEnabled && !failsOverQuickly;
-        journalAgent.keepLeasePromises(market.marketId(), nanoClock, isUsed, config.replicaTimeoutNs());
-        if (isUsed)
+        keepLeasePromises(market, isEnabled);
+        if (isEnabled)
+        {
+            holdReadLease(market, published, wallClock);
+        }
+    }
+
+    /** Does the journal agent's part of {@link #readLeases}. Once that agent runs, only its thread may call this. */
+    public void keepLeasePromises(final MarketDefinition market, final boolean isEnabled)
+    {
+        journalAgent.keepLeasePromises(
+            market.marketId(), nanoClock, isEnabled && !failsOverQuickly(market), config.replicaTimeoutNs());
+    }
+
+    /** Does the owner agent's part of {@link #readLeases}. Once that agent runs, only its thread may call this. */
+    public void holdReadLease(final MarketDefinition market, final ReadLease published, final EpochClock wallClock)
+    {
+        if (!failsOverQuickly(market))
         {
             ownerAgent.enableReadLease(market.marketId(), published, wallClock);
         }
+    }
+
+    private static boolean failsOverQuickly(final MarketDefinition market)
+    {
+        return 0 != market.failoverAfterNs() && market.failoverAfterNs() < 2 * ReadLease.PROMISE_NS;
     }
 
     /**

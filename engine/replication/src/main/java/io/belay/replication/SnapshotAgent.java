@@ -141,6 +141,15 @@ public final class SnapshotAgent implements Agent
         plainStreams.add(marketId, sharedStates.get(marketId));
     }
 
+    /**
+     * Lets a standby of a state machine's output market start at the oldest retained frame. Once the agent has started, only its
+     * thread may call this.
+     */
+    public void addOutputMarket(final long marketId)
+    {
+        plainStreams.addOutputMarket(marketId, sharedStates.get(marketId));
+    }
+
     public boolean isPlainStream(final long marketId)
     {
         return owned.isPlainStream(marketId);

@@ -24,6 +24,7 @@ public final class OwnerLink
     boolean isHeartbeatPending;
     /** Whether the standby has announced read leases since the last periodic heartbeat. */
     boolean hasAnnouncedLeases;
+    boolean hasAnnouncedReadiness;
     /** Whether the node is reachable and answers RepairRequest. The repair agent's thread reads this. */
     volatile boolean servesRepairs;
 
@@ -76,6 +77,12 @@ public final class OwnerLink
     public boolean acceptsLeaseRequests()
     {
         return MarketDefinition.NOBODY == standbyNodeId || hasAnnouncedLeases;
+    }
+
+    /** Returns whether the other node is reachable, and sends and accepts RunnerReadiness. */
+    public boolean exchangesReadiness()
+    {
+        return hasAnnouncedReadiness && isAlive();
     }
 
     /** Returns whether the peer has announced a graceful shutdown, so that its absence is expected. Thread-safe. */

@@ -143,6 +143,7 @@ public final class OwnerLinks
         link.publisher.onReplicaFeatures(features);
         link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
         link.servesRepairs = Features.has(features, Features.REPAIR);
+        link.hasAnnouncedReadiness = Features.has(features, Features.RUNNER_READINESS);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)

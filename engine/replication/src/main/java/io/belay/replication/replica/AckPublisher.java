@@ -315,6 +315,12 @@ public final class AckPublisher implements ReplicaOutput
         features |= Features.REPAIR;
     }
 
+    /** Announces that this node reports and accepts the readiness of state machines. */
+    public void announceReadiness()
+    {
+        features |= Features.RUNNER_READINESS;
+    }
+
     /** Announces to owners that this replica grants read leases, for at least one market. */
     public void announceReadLeases()
     {

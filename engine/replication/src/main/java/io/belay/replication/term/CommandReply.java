@@ -1,5 +1,6 @@
 package io.belay.replication.term;
 
+import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.replication.client.ClientPublisher;
@@ -60,6 +61,12 @@ final class CommandReply
         command = message;
         caller = issuedBy;
         return this;
+    }
+
+    /** Returns a reply for a market that moves along. It appears in the event log, and is not sent. */
+    CommandReply forPartner()
+    {
+        return new CommandReply(node, nodes, new ArrayList<>(), session, correlationId, null).describedAs(command, caller);
     }
 
     /** Completes the reply: the change succeeded. */

@@ -12,7 +12,7 @@ import io.belay.sbe.wal.HandoverCode;
  * A restart thus leaves the placement unchanged, and clients that can reach only one node find their markets there.
  * <p>
  * Pending failbacks are kept in memory, so they end when this node stops. An operator's hand-over in the meantime cancels a
- * market's failback.
+ * market's failback. The markets of a state machine wait for its replica at that node.
  */
 final class FailbackScheduler
 {
@@ -23,10 +23,13 @@ final class FailbackScheduler
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final List<OwnerMarket> markets;
+    private final MachinePlacement machines;
     private long nextNs;
 
-    FailbackScheduler(final OwnerNode node, final PeerNodes nodes, final List<OwnerMarket> markets)
+    FailbackScheduler(
+        final OwnerNode node, final PeerNodes nodes, final List<OwnerMarket> markets, final MachinePlacement machines)
     {
+        this.machines = machines;
         this.node = node;
         this.nodes = nodes;
         this.markets = markets;
@@ -67,6 +70,7 @@ final class FailbackScheduler
     private boolean isDue(final OwnerMarket market, final int failbackNodeId, final long nowNs)
     {
         return OwnerState.LIVE == market.state() && nowNs - market.termStateMachine.establishedNs() >= SETTLE_NS &&
+            null == machines.findUnready(market, failbackNodeId) &&
             !nodes.isShuttingDown(failbackNodeId) && HandoverCode.ACCEPTED == Handover.checkPreconditions(market, failbackNodeId);
     }
 }

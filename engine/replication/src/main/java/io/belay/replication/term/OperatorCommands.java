@@ -20,12 +20,20 @@ import io.belay.sbe.wal.HandoverCode;
  */
 public final class OperatorCommands
 {
+    /** How long a move waits for a state machine's replica to be reported as ready, or for its other market to arrive. */
+    private static final long WAIT_NS = 2_000_000_000L;
+
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final OwnerLinks links;
     private final OwnerMarkets markets;
     private final ClientPublisher publisher;
     private final List<CommandReply> replies = new ArrayList<>();
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    private record Waiting(OperatorCommand request, OwnerMarket market, CommandReply reply, long deadlineNs)
+    {
+    }
 
     public OperatorCommands(
         final OwnerNode node,
@@ -43,6 +51,11 @@ public final class OperatorCommands
 
     public void step()
     {
+        if (!waiting.isEmpty())
+        {
+            waiting.removeIf(this::tryToStart);
+        }
+
         if (!replies.isEmpty())
         {
             replies.removeIf((reply) -> reply.send(publisher));
@@ -54,7 +67,6 @@ public final class OperatorCommands
     {
         final Command command = request.type();
         final long marketId = request.marketId();
-        final String nodeName = request.nodeName();
         final CommandAuthoriser.Decision decision = node.authoriser.authorise(request);
         final CommandReply reply = new CommandReply(node, nodes, replies, session, request.correlationId(), null)
             .describedAs(request.describe(), decision.caller());
@@ -69,13 +81,73 @@ public final class OperatorCommands
         }
         else if (0 == marketId && Command.PROMOTE == command)
         {
-            promoteAllOf(session, request.correlationId(), nodeName, reply, request.isLossAccepted());
+            promoteAllOf(session, request, reply);
         }
         else if (null == market)
         {
             reply.refused(null, "this node does not know the market");
         }
-        else if (market.ownerChangeRunner.isBusy())
+        else
+        {
+                        startOrWait(request, market, reply);
+        }
+    }
+
+    private void startOrWait(final OperatorCommand request, final OwnerMarket market, final CommandReply reply)
+    {
+        final Waiting next = new Waiting(request, market, reply, node.nanoTime() + markets.machines.noticeLifetimeNs() + WAIT_NS);
+        if (!tryToStart(next))
+        {
+            waiting.add(next);
+        }
+
+    }
+
+    /** Starts or refuses a command, with the rules for the markets of state machines. Returns false if it must wait. */
+    private boolean tryToStart(final Waiting command)
+    {
+        final OwnerMarket market = command.market;
+        final boolean isHandover = Command.HANDOVER == command.request.type();
+        final boolean isMove = isHandover || (Command.PROMOTE == command.request.type() && !command.request.isLossAccepted());
+        final int targetId = isHandover ? nodes.idOf(command.request.nodeName()) : node.id();
+        final OwnerMarket unready = isMove ? markets.machines.findUnready(market, targetId) : null;
+                // A command for all markets includes the partner.
+        final OwnerMarket partner = isMove && 0 != command.request.marketId() ? markets.machines.partnerOf(market) : null;
+        final boolean isBusy = null != partner && (market.ownerChangeRunner.isBusy() || partner.ownerChangeRunner.isBusy());
+        if ((null != unready || isBusy) && node.nanoTime() - command.deadlineNs < 0)
+        {
+            return false;
+        }
+
+        final int ownerId = market.lastKnownOwnerNodeId();
+        if (null != unready)
+        {
+            command.reply.refused(market, "the state machine of market " + unready.name() + " has no ready replica at " +
+                nodes.describe(targetId) + ", and would stop answering: start that replica, and wait until 'belay status' " +
+                "shows it as STANDBY. To move the market anyway, stop the primary first");
+        }
+        else if (null != partner && isHandover && !market.isOwner() && ownerId == targetId)
+        {
+            command.reply.done(market, "the market has already moved there, together with " + partner.name());
+        }
+        else
+        {
+            start(command.request, market, command.reply);
+            if (null != partner && !isBusy && market.ownerChangeRunner.isBusy() && ownerId == partner.lastKnownOwnerNodeId() &&
+                targetId == partner.standbyNodeId())
+            {
+                start(command.request, partner, command.reply.forPartner());
+            }
+        }
+
+        return true;
+    }
+
+    private void start(final OperatorCommand request, final OwnerMarket market, final CommandReply reply)
+    {
+        final Command command = request.type();
+        final String nodeName = request.nodeName();
+        if (market.ownerChangeRunner.isBusy())
         {
             reply.refused(market, "another change of this market is in progress");
         }
@@ -96,13 +168,10 @@ public final class OperatorCommands
         }
     }
 
-    private void promoteAllOf(
-        final ClientSession session,
-        final long correlationId,
-        final String ownerName,
-        final CommandReply reply,
-        final boolean isLossAccepted)
+    private void promoteAllOf(final ClientSession session, final OperatorCommand request, final CommandReply reply)
     {
+        final String ownerName = request.nodeName();
+
         final int ownerNodeId = nodes.idOf(ownerName);
         final List<OwnerMarket> owned = new ArrayList<>(markets.all());
         owned.removeIf((market) -> market.isOwnerByEpoch() || market.lastKnownOwnerNodeId() != ownerNodeId);
@@ -119,15 +188,9 @@ public final class OperatorCommands
         final MultiMarketCommand group = new MultiMarketCommand(reply, owned.size());
         for (final OwnerMarket market : owned)
         {
-            final CommandReply marketReply = new CommandReply(node, nodes, replies, session, correlationId, group);
-            if (market.ownerChangeRunner.isBusy())
-            {
-                marketReply.refused(market, "another change of this market is in progress");
-            }
-            else
-            {
-                promote(market, marketReply, isLossAccepted);
-            }
+                        startOrWait(request, market,
+                            new CommandReply(node, nodes, replies, session, request.correlationId(), group));
+
         }
     }
 

@@ -36,6 +36,7 @@ public final class OwnerMarkets
     private final List<OwnerMarket> activeMarkets = new ArrayList<>();
     public final GracefulShutdown shutdown;
     final PeerShutdownHandler peerShutdowns;
+    final MachinePlacement machines;
     private final HeapLayout layout = new HeapLayout();
     private int nextQueryIndex;
 
@@ -59,7 +60,8 @@ public final class OwnerMarkets
         this.sharedStates = sharedStates;
         canStore = () -> hasFreeSpace.getAsBoolean() && !node.disk().isStalled();
         shutdown = new GracefulShutdown(node, nodes, links, hasFreeSpace);
-        peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown);
+        machines = new MachinePlacement(node, nodes, links, byId);
+        peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown, machines);
     }
 
     /** Adds a market of which this node is or may become a replica. The links and peers must already be registered. */
@@ -87,6 +89,12 @@ public final class OwnerMarkets
     public OwnerMarket get(final long marketId)
     {
         return byId.get(marketId);
+    }
+
+    /** Returns whether a market is known to be the log of a state machine. */
+    public boolean isCommandMarket(final long marketId)
+    {
+        return machines.isCommandMarket(marketId);
     }
 
     List<OwnerMarket> all()
@@ -119,6 +127,7 @@ public final class OwnerMarkets
     public void doPeriodicWork(final long nowNs)
     {
         layout.refresh();
+        machines.doPeriodicWork(nowNs);
         for (int i = all.size() - 1; i >= 0; i--)
         {
             all.get(i).doPeriodicWork(nowNs);

@@ -1,5 +1,6 @@
 package io.belay.replication.term;
 
+import io.belay.sbe.runner.RunnerReadinessEncoder;
 import io.belay.sbe.wal.HandoverAnswerEncoder;
 import io.belay.sbe.wal.HandoverCode;
 import io.belay.sbe.wal.HandoverRequestEncoder;
@@ -27,6 +28,8 @@ public final class PeerPublisher
     private final HandoverAnswerEncoder response = new HandoverAnswerEncoder();
     private final HoldingRequestEncoder statusRequest = new HoldingRequestEncoder();
     private final HoldingEncoder status = new HoldingEncoder();
+    private final io.belay.sbe.runner.MessageHeaderEncoder runnerHeader = new io.belay.sbe.runner.MessageHeaderEncoder();
+    private final RunnerReadinessEncoder readiness = new RunnerReadinessEncoder();
 
     PeerPublisher(final int selfNodeId, final int nodeId, final OutboundStream stream)
     {
@@ -108,6 +111,18 @@ public final class PeerPublisher
             .toNodeId(nodeId);
 
         return stream.offer(staging, 0, status.limit());
+    }
+
+    boolean readiness(final long marketId, final long outputMarketId, final int code)
+    {
+        readiness.wrapAndApplyHeader(staging, 0, runnerHeader)
+            .marketId(marketId)
+            .outputMarketId(outputMarketId)
+            .fromNodeId(selfNodeId)
+            .toNodeId(nodeId)
+            .readiness(code);
+
+        return stream.offer(staging, 0, readiness.limit());
     }
 
     boolean handoverResponse(final long handoverId, final long marketId, final long epoch, final HandoverCode code)

@@ -46,14 +46,15 @@ final class PeerShutdownHandler
         final PeerNodes nodes,
         final OwnerLinks links,
         final List<OwnerMarket> markets,
-        final GracefulShutdown localShutdown)
+        final GracefulShutdown localShutdown,
+        final MachinePlacement machines)
     {
         this.links = links;
         this.node = node;
         this.nodes = nodes;
         this.markets = markets;
         this.localShutdown = localShutdown;
-        failbacks = new FailbackScheduler(node, nodes, markets);
+        failbacks = new FailbackScheduler(node, nodes, markets, machines);
         nextNs = node.nanoTime();
     }
 

@@ -1,0 +1,2 @@
+/** What replication knows of state machines. */
+package io.belay.replication.internal.machine;
