@@ -22,6 +22,7 @@ final class NameLookups
         "io.belay.coordination.server.Coordinator",
         "io.belay.node.runtime.HostLookup",
         "io.belay.node.runtime.LocalEndpoint",
+        "io.belay.runner.UnreachedReplicas",
         "io.belay.transport.CachedHost",
         "io.belay.transport.CachingNameResolver",
         "io.belay.transport.HostAddress");

@@ -1,6 +1,7 @@
 package io.belay.simulator;
 
 import io.belay.runner.Gateway;
+import io.belay.runner.Message;
 import io.belay.runner.Reply;
 import io.belay.runner.SimulatedGateway;
 import io.belay.runner.StateMachineException;
@@ -22,6 +23,7 @@ final class SimGateway
     /** A first sequence that no market has reached. */
     static final long UNKNOWN_SEQUENCE = 1_000_000;
 
+    private static final Duration SESSION_TIMEOUT = Duration.ofMillis(1_500);
     private static final int UNANSWERED_MAX = 24;
     private static final String ENDPOINT = "192.0.2.1:1";
 
@@ -38,7 +40,11 @@ final class SimGateway
     private final Deque<SimRunnerHistory.Submission> unanswered = new ArrayDeque<>();
     private final List<SimReceiver> receivers = new ArrayList<>();
     private final List<Runnable> closeActions = new ArrayList<>();
+    /** For each query, the number of steps that had been applied anywhere when it was submitted. */
+    private final Deque<Integer> queries = new ArrayDeque<>();
     private long answered;
+    private long lastMessage;
+    private long deliveredTxid;
     private long pauseEndNs;
     private boolean mayBeReplaced;
     private boolean hasEnded;
@@ -63,6 +69,18 @@ final class SimGateway
         if (!name.isEmpty())
         {
             config.name(name);
+        }
+
+        config.answerHandler(this::onAnswer);
+        if (!world.runner().startsInFirstFormat)
+        {
+            config.messageHandler(this::onMessage).sessionTimeout(SESSION_TIMEOUT);
+            if (!name.isEmpty())
+            {
+                // The application may not have recorded the last messages.
+                lastMessage = null == former ? 0 : Math.max(0, former.lastMessage - world.random().nextInt(4));
+                config.firstMessage(lastMessage + 1);
+            }
         }
 
         if (0 != firstSequence)
@@ -118,6 +136,7 @@ final class SimGateway
             world.trace(() -> this + " ends: " + failure.getMessage());
             world.tally().onRunnerEvent("gateway ended as " + failure.code());
             Property.SESSION.check(StateMachineException.Code.REPLACED == failure.code() ? mayBeReplaced :
+                StateMachineException.Code.SESSION_CLOSED == failure.code() ? world.runner().maySessionsTimeOut() :
                 StateMachineException.Code.UNKNOWN_SEQUENCE == failure.code() && UNKNOWN_SEQUENCE == firstSequence,
                 () -> this + " ends without reason as " + failure.code() + ": " + failure.getMessage());
             end();
@@ -134,7 +153,44 @@ final class SimGateway
                 commands.computeIfAbsent(sequence, (key) -> history.submit(name.isEmpty() ? toString() : name, key, 0));
             Property.SESSION.checkEqual(sequence, gateway.offer(command.bytes()), () -> "the sequence of " + command);
             unanswered.add(command);
+            if (gateway.query(command.bytes()) > 0)
+            {
+                queries.add(history.stepCount());
+            }
         }
+    }
+
+    private void onAnswer(final Reply answer)
+    {
+        final int stepCount = queries.remove();
+        world.tally().onRunnerEvent("answer " + answer.code());
+        Property.SAME_STEPS.check(answer.isOk() ? Integer.parseInt(answer.text()) >= stepCount : null != gateway.failure(),
+            () -> this + " has submitted a query after " + stepCount + " steps, and gets " + answer.text());
+    }
+
+    private void onMessage(final Message message)
+    {
+        world.tally().onRunnerEvent("message");
+        Property.SESSION.checkEqual(++lastMessage, message.number(), () -> "the number of a message to " + this);
+        Property.SESSION.checkEqual(history.messagesTo(name).get((int)lastMessage - 1), message.text(), () -> "a message");
+        checkOrder(message.txid());
+    }
+
+    private void checkOrder(final long txid)
+    {
+        Property.SESSION.check(txid >= deliveredTxid, () -> this + " gets txid " + txid + " after txid " + deliveredTxid);
+        deliveredTxid = txid;
+    }
+
+    /** Returns whether all messages have arrived. Those after a command that has not been repeated yet wait for it. */
+    boolean hasAllMessages()
+    {
+        if (gateway.isOpened() && gateway.nextSequence() <= history.appliedOf(name).size())
+        {
+            submit();
+        }
+
+        return hasEnded || lastMessage == history.messagesTo(name).size();
     }
 
     private void onReply(final Reply reply)
@@ -143,6 +199,7 @@ final class SimGateway
         Property.APPLIED_ONCE.check(isUnknown ? null != gateway.failure() : reply.isOk() || 0 != firstSequence,
             () -> this + " gets " + reply);
         history.onReply(unanswered.remove(), reply);
+        checkOrder(reply.isOk() ? reply.txid() : deliveredTxid);
         if (reply.isOk() && reply.sequence() <= answered)
         {
             world.tally().onRunnerEvent("reply repeated");
@@ -159,7 +216,7 @@ final class SimGateway
 
     boolean isIdle()
     {
-        return hasEnded || (gateway.isOpened() && unanswered.isEmpty());
+        return hasEnded || (gateway.isOpened() && unanswered.isEmpty() && queries.isEmpty());
     }
 
     boolean hasEnded()

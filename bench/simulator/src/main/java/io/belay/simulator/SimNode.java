@@ -19,6 +19,7 @@ import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
 import io.belay.replication.Replication;
 import io.belay.replication.ReplicationStreams;
+import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
 import io.belay.transport.InboundStream;
@@ -531,5 +532,14 @@ final class SimNode
     public String toString()
     {
         return name();
+    }
+
+    void onMachine(final LocalMachine machine)
+    {
+        if (isRunning())
+        {
+            journal.announceReadiness();
+            owner.machines().local(List.of(machine));
+        }
     }
 }

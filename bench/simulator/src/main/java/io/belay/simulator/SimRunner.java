@@ -1,9 +1,16 @@
 package io.belay.simulator;
 
 import io.belay.client.Market;
+import io.belay.replication.OwnerView;
+import io.belay.replication.internal.machine.LocalMachine;
+import io.belay.replication.internal.machine.LocalMachine.Readiness;
+import io.belay.replication.log.OwnerState;
 import io.belay.runner.Replica;
 import io.belay.runner.Role;
 import io.belay.runner.SimulatedReplica;
+import io.belay.sbe.runner.MessageHeaderDecoder;
+import io.belay.sbe.runner.RunnerOpenDecoder;
+import io.belay.sbe.runner.RunnerSessionOpenDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -26,13 +33,15 @@ final class SimRunner
     private static final long PAUSE_NS_MAX = 4_000 * MS;
     private static final int GATEWAYS_MAX = 5;
     private static final List<Integer> LATE_FRAME_AGES = List.of(4, 40, Integer.MAX_VALUE);
-    private static final List<String> NAMES = List.of("east", "west");
+    static final List<String> NAMES = List.of("east", "west");
     /** A gateway derives the ids of its connections from its instance, so instances are this far apart. */
     private static final int INSTANCE_STEP = 10;
 
     final SimMarket market;
     final SimMarket outputMarket;
     final SimRunnerHistory history;
+    /** Whether the log has the format of version 0.3 until the application is upgraded. Gateways then use nothing newer. */
+    final boolean startsInFirstFormat;
     private final SimWorld world;
     private final SimRandom random;
     /** Appends the frames of background tasks, and the late copies of other frames. */
@@ -52,6 +61,7 @@ final class SimRunner
     private int newestVersion = 1;
     private long lastInstance;
     private boolean isConnecting;
+    private boolean maySessionsTimeOut = true;
 
     SimRunner(final SimWorld world)
     {
@@ -64,6 +74,7 @@ final class SimRunner
         background = new SimShardLog(world, market);
         replicas = new SimRunnerReplica[world.nodes().size() + 1];
         versions = new int[replicas.length];
+        startsInFirstFormat = random.oneIn(4);
         takesOver = !random.oneIn(4);
         snapshotEvery = 5L + random.nextInt(60);
     }
@@ -120,6 +131,22 @@ final class SimRunner
     {
         lastInstance += INSTANCE_STEP;
         return lastInstance;
+    }
+
+    boolean maySessionsTimeOut()
+    {
+        return maySessionsTimeOut;
+    }
+
+    /** Tells each node the state of its replica, as its snapshot thread does. */
+    private void reportReadiness()
+    {
+        for (int i = 0; i < world.nodes().size(); i++)
+        {
+            final Role role = null == replicas[i] || replicas[i].hasEnded() ? Role.STOPPED : replicas[i].role();
+            world.nodes().get(i).onMachine(new LocalMachine(market.definition.marketId(), outputMarket.definition.marketId(),
+                Role.PRIMARY == role ? Readiness.PRIMARY : Role.STANDBY == role ? Readiness.STANDBY : Readiness.NOT_READY));
+        }
     }
 
     int newestVersion()
@@ -208,6 +235,7 @@ final class SimRunner
     /** Runs a duty cycle of most processes. */
     void step()
     {
+        reportReadiness();
         background.poll((sequence, txid, w) -> { });
         final List<SimRunnerReplica> running = runningReplicas();
         running.stream().filter((replica) -> !random.oneIn(5)).forEach(SimRunnerReplica::step);
@@ -372,11 +400,45 @@ final class SimRunner
         checkProgress();
         checkLostRepliesAreResent();
         checkDivergenceIsReported();
+        await(Property.SESSION, "the session of a dead gateway does not time out",
+            () -> startsInFirstFormat || replicas[0].machine.sessionCount() == runningGateways().size());
+        checkProgress();
+        maySessionsTimeOut = false;
         if (takesOver)
         {
             checkTakeover();
             checkProgress();
         }
+
+        await(Property.OUTPUTS, "the output market does not follow the state machine", this::areMarketsTogether);
+                maySessionsTimeOut = true;
+        checkLateRequestsForSessionsAreIgnored();
+    }
+
+    /** Such requests are rare among the frames that {@link #deliverLate} chooses from. */
+    private void checkLateRequestsForSessionsAreIgnored()
+    {
+        for (final byte[] frame : sent)
+        {
+            final UnsafeBuffer buffer = new UnsafeBuffer(frame);
+            final int templateId = new MessageHeaderDecoder().wrap(buffer, 0).templateId();
+            if (RunnerOpenDecoder.TEMPLATE_ID == templateId || RunnerSessionOpenDecoder.TEMPLATE_ID == templateId)
+            {
+                background.append(buffer, frame.length);
+            }
+        }
+
+        checkProgress();
+    }
+
+    /** An output market can follow only to its own standby. */
+    private boolean areMarketsTogether()
+    {
+        final List<OwnerView> owners = world.ownersOf(outputMarket.definition.marketId());
+
+        return null != primary() && 1 == owners.size() && OwnerState.LIVE == owners.get(0).state() &&
+            (1 == owners.get(0).w() ||
+                primary().node.nodeId != world.holders(outputMarket.definition.marketId(), owners.get(0).epoch()).get(1));
     }
 
     private void checkProgress()
@@ -391,6 +453,7 @@ final class SimRunner
                 runningReplicas().stream().allMatch(SimRunnerReplica::hasAllReplies));
         }
 
+        await(Property.SESSION, "a message does not arrive", () -> gateways.stream().allMatch(SimGateway::hasAllMessages));
         final long txid = history.txid();
         await(Property.RESPONDS, "a replica is stuck", () -> Stream.of(replicas).allMatch((replica) -> replica.txid() >= txid));
         await(Property.TIMERS, "a timer does not fire", () -> Stream.of(replicas).noneMatch((each) -> each.machine.hasTimers()));
@@ -479,10 +542,11 @@ final class SimRunner
         }
     }
 
-    /** Time passes slowly at first. A wall clock that is behind is corrected, because the log's time stops until then. */
+    /** Time passes slowly at first. A wall clock that is behind is corrected, if a log of format 1 may be waiting for it. */
     private void pass(final long startNs)
     {
-        final long newestMs = world.nodes().stream().mapToLong(SimNode::wallMs).reduce(history.timeMs(), Math::max);
+        final long newestMs = !startsInFirstFormat ? 0 :
+            world.nodes().stream().mapToLong(SimNode::wallMs).reduce(history.timeMs(), Math::max);
         world.nodes().stream().filter((node) -> node.wallMs() < newestMs).forEach((node) -> node.jump(newestMs - world.wallMs()));
         world.advance(Math.min(SimNode.HEARTBEAT_NS / 4, MS + (world.nowNs() - startNs) / 10));
         world.round();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Everything that was submitted to a replicated state machine, and everything that its replicas have applied. The first replica
@@ -23,6 +24,10 @@ final class SimRunnerHistory
     private final List<String> outputs = new ArrayList<>();
     /** The commands of each sender that were applied, in order. */
     private final Map<String, List<Submission>> bySender = new HashMap<>();
+    /** The messages to each gateway with a name. */
+    private final Map<String, List<String>> messages = new HashMap<>();
+    /** The real time before which each timer with a delay must not fire. */
+    private final Map<Long, Long> earliestNs = new HashMap<>();
     private int outputMarketTxid;
     private int storedOutputCount;
 
@@ -77,6 +82,28 @@ final class SimRunnerHistory
         return submission;
     }
 
+    List<String> messagesTo(final String gateway)
+    {
+        return messages.computeIfAbsent(gateway, (key) -> new ArrayList<>());
+    }
+
+    int stepCount()
+    {
+        return steps.size();
+    }
+
+    void onDelayScheduled(final long id, final long delayMs)
+    {
+        earliestNs.put(id, world.nowNs() + TimeUnit.MILLISECONDS.toNanos(delayMs));
+    }
+
+    void onDelayFired(final long id)
+    {
+        final long earlyNs = earliestNs.get(id) - world.nowNs();
+        Property.TIMERS.check(earlyNs <= 0, () -> "timer " + id + " fires " + earlyNs + " ns before its delay has passed");
+        world.tally().onRunnerEvent("delay passed");
+    }
+
     long txid()
     {
         return states.size();
@@ -119,7 +146,7 @@ final class SimRunnerHistory
         command.applied = step;
     }
 
-    private List<Submission> appliedOf(final String sender)
+    List<Submission> appliedOf(final String sender)
     {
         return bySender.computeIfAbsent(sender, (key) -> new ArrayList<>());
     }

@@ -111,6 +111,11 @@ final class SimRunnerReplica implements SimulatedReplica.Environment
         machine = new SimStateMachine(this, runner.history, version);
 
         final Replica.Context config = runner.newConfig().version(version);
+        if (1 == version && runner.startsInFirstFormat)
+        {
+            SimulatedReplica.keepFirstFormat(config);
+        }
+
         replica = new SimulatedReplica(
             isReadOnly ? config.readOnly("copy") : config, snapshot, machine, new Log(), this, instance);
         localHellos = listen(true);
@@ -148,7 +153,7 @@ final class SimRunnerReplica implements SimulatedReplica.Environment
                 replica.resign();
             }
 
-            replica.doWork(node.nanoTime(), node.wallMs());
+            replica.doWork(node.nanoTime());
         }
         catch (final StateMachineException ex)
         {
@@ -341,11 +346,22 @@ final class SimRunnerReplica implements SimulatedReplica.Environment
         return node.nanoTime();
     }
 
-    /** The duty cycle logs only that the output market has other bytes than an output. */
+    @Override
+    public long wallClockMs()
+    {
+        return node.wallMs();
+    }
+
+    boolean isUpgraded()
+    {
+        return replica.isUpgraded();
+    }
+
+    /** A deposed owner of the output market can make a primary repeat outputs. The other messages report wrong outputs. */
     @Override
     public void log(final String text)
     {
-        throw new Violation(Property.OUTPUTS, this + " " + text, null);
+        Property.OUTPUTS.check(text.startsWith("publishes outputs"), () -> this + " " + text);
     }
 
     Role role()

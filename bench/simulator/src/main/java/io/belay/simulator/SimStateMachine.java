@@ -1,6 +1,10 @@
 package io.belay.simulator;
 
+import io.belay.runner.Answer;
+import io.belay.runner.CloseReason;
 import io.belay.runner.Command;
+import io.belay.runner.Payload;
+import io.belay.runner.Session;
 import io.belay.runner.StateMachine;
 import io.belay.runner.Step;
 
@@ -20,11 +24,14 @@ final class SimStateMachine implements StateMachine
 {
     private static final int TIMER_IDS = 6;
     private static final int DELAY_MS_MAX = 1_500;
+    /** Stands for the deadline of a timer with a delay, which is checked against the real time. */
+    private static final long DELAYED = Long.MAX_VALUE;
 
     private final SimRunnerReplica replica;
     private final SimRunnerHistory history;
     private final int version;
     private final Map<Long, Long> deadlines = new TreeMap<>();
+    private final Map<Long, String> sessions = new TreeMap<>();
     private int stepCount;
     private long hash;
     private Defect defect;
@@ -78,6 +85,11 @@ final class SimStateMachine implements StateMachine
             {
                 deadlines.put(snapshot.readLong(), snapshot.readLong());
             }
+
+            for (int left = snapshot.readInt(); left > 0; left--)
+            {
+                sessions.put(snapshot.readLong(), snapshot.readUTF());
+            }
         }
     }
 
@@ -93,6 +105,52 @@ final class SimStateMachine implements StateMachine
             snapshot.writeLong(timer.getKey());
             snapshot.writeLong(timer.getValue());
         }
+
+        snapshot.writeInt(sessions.size());
+        for (final Map.Entry<Long, String> session : sessions.entrySet())
+        {
+            snapshot.writeLong(session.getKey());
+            snapshot.writeUTF(session.getValue());
+        }
+    }
+
+    int sessionCount()
+    {
+        return sessions.size();
+    }
+
+    @Override
+    public void onSessionOpen(final Session session, final Step step)
+    {
+        Property.SESSION.check(session.gateway().isEmpty() || !sessions.containsValue(session.gateway()),
+            () -> replica + " opens " + session + " before it has closed the previous one");
+        Property.SESSION.check(null == sessions.put(session.id(), session.gateway()), () -> session + " is opened twice");
+        applyEvent(session.id(), "open " + session, step);
+    }
+
+    @Override
+    public void onSessionClose(final Session session, final CloseReason reason, final Step step)
+    {
+        Property.SESSION.check(null != sessions.remove(session.id()), () -> session + " is closed, but was not open");
+        applyEvent(session.id(), reason + " " + session, step);
+    }
+
+    private void applyEvent(final long input, final String subject, final Step step)
+    {
+        history.onStep(replica, stepCount, apply(input, subject, false, step));
+        stepCount++;
+    }
+
+    @Override
+    public void onQuery(final Payload query, final Answer answer)
+    {
+        answer.reply(Integer.toString(stepCount));
+    }
+
+    /** Returns whether no other replica has applied the current step yet. */
+    private boolean isFirst()
+    {
+        return stepCount == history.stepCount();
     }
 
     @Override
@@ -101,6 +159,9 @@ final class SimStateMachine implements StateMachine
         Property.TIMERS.check(deadlines.values().stream().allMatch((deadlineMs) -> deadlineMs > step.timeMs()),
             () -> replica + " applies a command at " + step.timeMs() + " before a timer of " + deadlines + " that is due");
 
+        final long session = command.session().id();
+        Property.SESSION.check(!replica.isUpgraded() || 0 == session || sessions.containsKey(session),
+            () -> replica + " applies a command of " + command.session() + ", which is not open");
         final long id = command.buffer().getLong(0);
         final SimRunnerHistory.Applied applied = apply(id, "command " + id + " of '" + command.gateway() + "'", true, step);
         if (history.onStep(replica, stepCount++, applied))
@@ -116,9 +177,14 @@ final class SimStateMachine implements StateMachine
     public void onTimer(final long id, final Step step)
     {
         final Long deadlineMs = deadlines.remove(id);
-        Property.TIMERS.check(null != deadlineMs && deadlineMs <= step.timeMs(),
+        Property.TIMERS.check(null != deadlineMs && (DELAYED == deadlineMs || deadlineMs <= step.timeMs()),
             () -> replica + " fires timer " + id + " at " + step.timeMs() + ", but its deadline is " + deadlineMs);
-        history.onStep(replica, stepCount++, apply(~id, "timer " + id, false, step));
+        if (DELAYED == deadlineMs && isFirst())
+        {
+            history.onDelayFired(id);
+        }
+
+        applyEvent(~id, "timer " + id, step);
     }
 
     private SimRunnerHistory.Applied apply(final long input, final String subject, final boolean isCommand, final Step step)
@@ -134,6 +200,15 @@ final class SimStateMachine implements StateMachine
         }
 
         outputs.forEach(step::publish);
+        while (random.oneIn(3))
+        {
+            final String gateway = random.any(SimRunner.NAMES);
+            final String message = Long.toHexString(random.nextLong());
+            if (step.send(gateway, message) && isFirst())
+            {
+                history.messagesTo(gateway).add(message);
+            }
+        }
 
         final long timer = random.nextInt(TIMER_IDS);
         if (random.oneIn(4))
@@ -142,6 +217,17 @@ final class SimStateMachine implements StateMachine
             deadlines.put(timer, deadlineMs);
             step.schedule(timer, deadlineMs);
         }
+        else if (random.oneIn(6) && replica.isUpgraded())
+        {
+            final long delayMs = random.nextInt(random.nextBoolean() ? 20 : DELAY_MS_MAX);
+            deadlines.put(timer, DELAYED);
+            step.scheduleAfter(timer, delayMs);
+            if (isFirst())
+            {
+                history.onDelayScheduled(timer, delayMs);
+            }
+        }
+
         else if (random.oneIn(8))
         {
             Property.TIMERS.checkEqual(null != deadlines.remove(timer), step.cancel(timer), () -> "cancelling timer " + timer);

@@ -51,7 +51,6 @@ final class EngineDemo extends Demo
     private static final int SNAPSHOT_INTERVAL_S = 2;
     /** The primary's ticks after the last change: up to two until one requests the state hash, and one that carries it. */
     private static final int TICKS_UNTIL_COMPARED = 3;
-    private static final int HLC_COUNTER_BITS = 16;
     private static final int READ_LIMIT = 1024;
 
     private final LobsterFile file;
@@ -88,7 +87,15 @@ final class EngineDemo extends Demo
             highest().snapshotTxid()));
         awaitOneSecondOfReplies();
 
-        restart(killPrimary());
+        try (EngineMembers members = new EngineMembers(directories.aeron().toString()))
+        {
+            members.sell();
+            screen.step("sessions", "on a second instrument, the gateway 'maker' offers 100 shares at 42");
+            final String victim = killPrimary();
+            checkSessions(members);
+            restart(victim);
+        }
+
         awaitOneSecondOfReplies();
         gateway.stop();
         awaitRunning("the gateway has not received all replies", gateway::hasStopped);
@@ -142,6 +149,21 @@ final class EngineDemo extends Demo
             "%,d ms (belay.market.failover.after is %s)  W=1", survivor, pauseMs, FaultInjector.SHORT_TIMEOUT));
 
         return victim;
+    }
+
+    private void checkSessions(final EngineMembers members) throws RunException, InterruptedException
+    {
+        check("sessions", 100 == members.restingShares(), "a query shows that the maker's session and order have survived");
+        members.buy();
+        awaitRunning("a fill has not arrived", () -> !members.toMaker.isEmpty() && !members.toTaker.isEmpty());
+        check("fills", members.toMaker.equals(List.of("order 1 filled: 60 at 42")) &&
+            members.toTaker.equals(List.of("order 2 filled: 60 at 42")),
+            "the maker got " + members.toMaker + ", and the taker " + members.toTaker);
+        awaitRunning("the maker's order was not cancelled", () -> 0 == members.restingShares());
+        members.reconnectMaker();
+        awaitRunning("the maker was not told of the cancellation", () -> members.toMaker.size() > 1);
+        check("sessions", "order 1 cancelled: TIMEOUT".equals(members.toMaker.get(1)), text(
+            "the maker hung for %d s, and got [%s] when it connected again", EngineMembers.TIMEOUT_S, members.toMaker.get(1)));
     }
 
     private void restart(final String node) throws RunException, InterruptedException
@@ -252,7 +274,7 @@ final class EngineDemo extends Demo
     {
         final List<Long> timesMs = new ArrayList<>();
         final long lastTxid = highest().txid();
-        if (!read(ORDERS, (frame) -> timesMs.add(frame.hlc() >>> HLC_COUNTER_BITS), () -> timesMs.size() >= lastTxid))
+        if (!read(ORDERS, ReferenceRun.timesInto(timesMs), () -> timesMs.size() >= lastTxid))
         {
             throw new RunException(ExitCodes.NOT_DURABLE, text("only %,d of the %,d frames of market %s could be read; see %s",
                 timesMs.size(), lastTxid, ORDERS, directories.logs()));

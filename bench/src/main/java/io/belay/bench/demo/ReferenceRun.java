@@ -5,6 +5,9 @@ import io.belay.bench.matching.OrderBook;
 import io.belay.bench.matching.Request;
 import io.belay.bench.matching.Response;
 import io.belay.bench.matching.Trade;
+import io.belay.fanout.FrameHandler;
+import io.belay.runner.LogReplay;
+import io.belay.runner.Replica;
 import io.belay.runner.Reply;
 
 import java.util.ArrayList;
@@ -21,14 +24,11 @@ import java.util.function.Supplier;
  * Applies the demo's requests to an order book in this process, without the runner, snapshots or a failover. The replicated
  * engine must have had the same results.
  * <p>
- * Expiries depend on time, so this run uses the timestamps of the log's frames, and applies each request at the frame that its
+ * Expiries depend on time, so this run uses the log's time at each frame, and applies each request at the frame that its
  * reply names. It takes nothing else from the replicated run: the requests are generated again, and the timers are its own.
  */
 public final class ReferenceRun implements OrderBook.Effects
 {
-    /** The limit that {@link io.belay.runner.Step#schedule} documents. */
-    private static final int TIMERS_PER_FRAME = 1024;
-
     private final OrderBook book = new OrderBook();
     private final List<Response> responses = new ArrayList<>();
     private final List<Trade> trades = new ArrayList<>();
@@ -71,12 +71,25 @@ public final class ReferenceRun implements OrderBook.Effects
         return run;
     }
 
+    /** Returns a handler for the frames of the engine's log, from txid 1, that adds the log's time at each to a list. */
+    public static FrameHandler timesInto(final List<Long> frameTimesMs)
+    {
+        final LogReplay replay =
+            new LogReplay(new Replica.Context().market(EngineDemo.ORDERS).version(Integer.MAX_VALUE), null, null);
+
+        return (frame) ->
+        {
+            replay.apply(frame, (line) -> { });
+            frameTimesMs.add(replay.timeMs());
+        };
+    }
+
     private void advanceTo(final long targetTxid)
     {
         while (txid < Math.min(targetTxid, frameTimesMs.size()))
         {
             timeMs = frameTimesMs.get(txid++);
-            for (int i = 0; i < TIMERS_PER_FRAME && !expiries.isEmpty() && expiries.first().deadlineMs() <= timeMs; i++)
+            while (!expiries.isEmpty() && expiries.first().deadlineMs() <= timeMs)
             {
                 final long orderId = expiries.first().orderId();
                 cancelExpiry(orderId);

@@ -23,7 +23,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The only gateway of a {@link CounterMachine}, with the callback API. Requests are numbered from 0, so the reply to request n
+ * The only sender of a {@link CounterMachine}, with the callback API. Requests are numbered from 0, so the reply to request n
  * must carry the count n + 1. Any other reply makes the poll throw a {@link LoadException}. Not thread-safe.
  */
 final class CounterClient implements AutoCloseable
@@ -44,11 +44,70 @@ final class CounterClient implements AutoCloseable
     /** Connects, and waits for a primary. */
     CounterClient(final LocalCluster cluster)
     {
-        final Duration timeout = Duration.ofNanos(EngineSystem.TIMEOUT_NS);
-        gateway = BlockingCallTarget.guarded(() -> Gateway.connect(new Gateway.Context()
-            .aeronDirectoryName(cluster.directories().aeron().toString()).market(EngineSystem.MARKET)
-            .connectTimeout(timeout).timeout(timeout).replyHandler(this::onReply)));
+        gateway = BlockingCallTarget.guarded(
+            () -> Gateway.connect(context(cluster).replyHandler(this::onReply).answerHandler(this::onAnswer)));
         requests = BlockingCallTarget.of(cluster.processes(), Pipeline::new);
+    }
+
+    private static Gateway.Context context(final LocalCluster cluster)
+    {
+        final Duration timeout = Duration.ofNanos(EngineSystem.TIMEOUT_NS);
+
+        return new Gateway.Context().aeronDirectoryName(cluster.directories().aeron().toString()).market(EngineSystem.MARKET)
+            .connectTimeout(timeout).timeout(timeout);
+    }
+
+    /** Connects the gateway for {@link #callWithMessage}. The caller closes it. */
+    Gateway connectPassive(final LocalCluster cluster)
+    {
+        return BlockingCallTarget.guarded(() -> Gateway.connect(context(cluster).name(CounterMachine.PASSIVE_GATEWAY)
+            .messageHandler((message) -> verify(sentCount - 1, message.buffer()))));
+    }
+
+    /** Submits a request, and waits for its message at another gateway and then for its reply. */
+    void callWithMessage(final Gateway passive)
+    {
+        request.putByte(Long.BYTES, (byte)1);
+        while (!offer())
+        {
+            gateway.await(WAIT_NS);
+        }
+
+        request.putByte(Long.BYTES, (byte)0);
+        final long startNs = System.nanoTime();
+        do
+        {
+            gateway.poll();
+            if (System.nanoTime() - startNs > EngineSystem.TIMEOUT_NS)
+            {
+                throw new LoadException("a message has not arrived at the passive gateway");
+            }
+        }
+        while (0 == passive.await(WAIT_NS));
+
+        drain();
+    }
+
+    /** Queries the count, and waits for the answer. No request may be in flight. */
+    void query()
+    {
+        gateway.query(request, 0, request.capacity());
+        while (gateway.inFlight() > 0)
+        {
+            gateway.await(WAIT_NS);
+        }
+    }
+
+    private void onAnswer(final Reply answer)
+    {
+        if (answer.isOk())
+        {
+            verify(replyCount - 1, answer.buffer());
+        }
+        else if (!isClosed)
+        {
+            throw new LoadException(answer.toString());
+        }
     }
 
     /** Returns a load of requests. */

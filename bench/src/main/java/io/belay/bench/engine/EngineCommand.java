@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
         "latency: p50 from a request to its reply, compared with a plain append of the same size to another market.",
         "cluster: the same, compared with a counter on Aeron Cluster with fsync. Skipped if bench/peers is not built.",
         "rate: requests per second with 256 in flight, compared with batched plain appends.",
+        "sessions: p50 of a message to a second gateway, and of a query, each compared with a reply.",
         "allocation: bytes allocated per request on the gateway's thread and on the primary's thread.",
         "snapshot: p99 at a fixed rate while the standby takes and stores a snapshot, compared with no snapshot.",
         "failover: time from kill -9 of the primary and its node until the new primary replies, with " +
@@ -96,6 +97,7 @@ public final class EngineCommand extends PartsBenchmark
                 new LatencyPart(shared, turns),
                 new ClusterPart(shared, turns),
                 new RatePart(shared, turns),
+                new SessionsPart(shared, turns),
                 new AllocationPart(shared, turns),
                 new SnapshotPart(shared, turns, megabytes, rate),
                 new FailoverPart(shared, turns, settings));

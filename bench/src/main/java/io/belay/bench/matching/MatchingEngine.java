@@ -1,6 +1,10 @@
 package io.belay.bench.matching;
 
+import io.belay.runner.Answer;
+import io.belay.runner.CloseReason;
 import io.belay.runner.Command;
+import io.belay.runner.Payload;
+import io.belay.runner.Session;
 import io.belay.runner.StateMachine;
 import io.belay.runner.Step;
 
@@ -20,11 +24,12 @@ import java.io.IOException;
  * }
  * }</pre>
  * No code here deals with roles, failovers or retries. Every replica replies and publishes, and the runner delivers each reply
- * and each trade once.
+ * and each trade once. Gateways with a name trade a second instrument, in a {@link MemberBook}.
  */
 public final class MatchingEngine implements StateMachine
 {
     private OrderBook book;
+    private MemberBook members;
     private long restoredRequestCount;
 
     private record StepEffects(Step step) implements OrderBook.Effects
@@ -52,6 +57,7 @@ public final class MatchingEngine implements StateMachine
     public void onStart(final DataInputStream snapshot, final int version) throws IOException
     {
         book = null == snapshot ? new OrderBook() : OrderBook.read(snapshot);
+        members = new MemberBook(snapshot);
         restoredRequestCount = book.requestCount();
     }
 
@@ -60,8 +66,9 @@ public final class MatchingEngine implements StateMachine
     {
         // An exception would stop every replica, so even a malformed command gets a reply.
         final Request request = Request.decode(command.bytes());
-        final Response response = null == request ?
-            Response.rejected(0, Response.Status.INVALID) : book.apply(request, step.timeMs(), new StepEffects(step));
+        final Response response = null == request ? Response.rejected(0, Response.Status.INVALID) :
+            command.gateway().isEmpty() ? book.apply(request, step.timeMs(), new StepEffects(step)) :
+            members.apply(command.gateway(), request, step);
         step.reply(response.encode());
     }
 
@@ -72,15 +79,29 @@ public final class MatchingEngine implements StateMachine
     }
 
     @Override
+    public void onSessionClose(final Session session, final CloseReason reason, final Step step)
+    {
+        members.cancelAll(session, reason, step);
+    }
+
+    /** Answers with the number of resting shares of the second instrument. */
+    @Override
+    public void onQuery(final Payload query, final Answer answer)
+    {
+        answer.reply(Long.toString(members.restingShares()));
+    }
+
+    @Override
     public void onSnapshot(final DataOutputStream snapshot) throws IOException
     {
         book.write(snapshot); // The runner saves the timers.
+        members.write(snapshot);
     }
 
     @Override
     public long stateHash()
     {
-        return book.stateHash();
+        return 31 * book.stateHash() + members.stateHash();
     }
 
     /** Returns the book. Other threads must read it through {@link io.belay.runner.Replica#query}. */

@@ -14,6 +14,10 @@ public final class EngineGoals
     /** The p50 of a request, and that of Aeron Cluster in the same rounds. */
     public static final String CLUSTER = "cluster.belay";
     public static final String CLUSTER_PEER = "cluster.aeron-cluster-1";
+    /** The p50 of a reply, of a message to another gateway, and of a query in the same rounds. */
+    public static final String REPLY = "sessions.reply";
+    public static final String MESSAGE = "sessions.message";
+    public static final String QUERY = "sessions.query";
     /** Requests per second, and plain appends per second in the same rounds. */
     public static final String RATE = "rate.belay";
     public static final String RATE_PLAIN = "rate.floor";
@@ -53,6 +57,16 @@ public final class EngineGoals
     {
         return results.ratio(
             "requests/s, " + IN_FLIGHT + " in flight, against plain appends", atLeast(0.6, 0.9), RATE, RATE_PLAIN);
+    }
+
+    public static Goal message(final Results results)
+    {
+        return results.ratio("the passive side's message, p50, against the reply", atMost(1.2, 1), MESSAGE, REPLY);
+    }
+
+    public static Goal query(final Results results)
+    {
+        return results.ratio("a query, p50, against a command", atMost(0.3, 0.1), QUERY, REPLY);
     }
 
     public static Goal allocation(final Results results)

@@ -31,9 +31,21 @@ public final class MarketSnapshot implements AutoCloseable
     /** Opens the newest snapshot at a node on this machine. Returns null if the market has none. */
     static MarketSnapshot atLocalNode(final BelayReader.Context context, final String market)
     {
-        final OpenSnapshot newest = OpenSnapshot.atLocalNode(context, market);
+        try
+        {
+            final OpenSnapshot newest = OpenSnapshot.atLocalNode(context, market);
 
-        return null == newest ? null : newest.verify();
+            return null == newest ? null : newest.verify();
+        }
+        catch (final ReaderException ex)
+        {
+            if (ReaderException.Code.DAMAGED == ex.code())
+            {
+                OpenSnapshot.reportDamage(context, market, ex);
+            }
+
+            throw ex;
+        }
     }
 
     /**

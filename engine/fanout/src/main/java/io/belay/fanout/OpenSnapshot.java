@@ -32,12 +32,32 @@ record OpenSnapshot(String market, StoredSnapshot stored, FileChannel channel) i
     /** Opens the newest snapshot at a node on this machine, without verifying its content. Returns null if there is none. */
     static OpenSnapshot atLocalNode(final BelayReader.Context context, final String market)
     {
-        final LiveLog node = new LocalNodes(
-            Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, List.of(market), null).choose();
+        final LiveLog node = nodeOf(context, market);
         final SnapshotFiles files = new SnapshotFiles(node.journal().resolveSibling(SnapshotFiles.FOLDER));
         node.unmap();
 
         return newest(files, market, (listed) -> { });
+    }
+
+    private static LiveLog nodeOf(final BelayReader.Context context, final String market)
+    {
+        return new LocalNodes(
+            Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, List.of(market), null).choose();
+    }
+
+    /** Asks the node to verify the market's newest snapshot, and to replace it if it is damaged. */
+    static void reportDamage(final BelayReader.Context context, final String market, final ReaderException damage)
+    {
+        try
+        {
+            final LiveLog node = nodeOf(context, market);
+            node.reportUnreadable(MarketId.of(market) | Long.MIN_VALUE);
+            node.unmap();
+        }
+        catch (final ReaderException ex)
+        {
+            damage.addSuppressed(ex);
+        }
     }
 
     /**

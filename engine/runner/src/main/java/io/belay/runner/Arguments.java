@@ -59,4 +59,14 @@ final class Arguments
 
         return value.compareTo(DURATION_MAX) > 0 ? DURATION_MAX : value;
     }
+
+    /** Allocates only if it throws. */
+    static void length(final int length, final int lengthMax, final String subject)
+    {
+        if (length > lengthMax)
+        {
+            throw new IllegalArgumentException(
+                subject + " of " + length + " bytes is longer than the maximum of " + lengthMax + ": split it");
+        }
+    }
 }

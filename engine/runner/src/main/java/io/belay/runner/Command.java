@@ -6,27 +6,37 @@ import io.belay.support.api.PublicApi;
 @PublicApi
 public final class Command extends Payload
 {
-    private String gateway = "";
+    private Session session = Session.PRIMARY;
     private long sequence;
 
     Command()
     {
     }
 
-    void sender(final String gatewayName, final long ofSequence)
+    void sender(final Session ofSession, final long ofSequence)
     {
-        gateway = gatewayName;
+        session = ofSession;
         sequence = ofSequence;
     }
 
     /**
-     * Returns who has submitted the command. The name is not authenticated.
+     * Returns the session in which the command was submitted, with its authenticated sender.
+     *
+     * @return the session, which may be kept after this call.
+     */
+    public Session session()
+    {
+        return session;
+    }
+
+    /**
+     * Returns who has submitted the command. A gateway chooses its own name; see {@link Session#principal}.
      *
      * @return the gateway's {@linkplain Gateway.Context#name name}; empty for an anonymous gateway, and for the primary.
      */
     public String gateway()
     {
-        return gateway;
+        return session.gateway();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.belay.client.Market;
 import io.belay.client.log.LogAppender;
 import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.RunnerCommandEncoder;
+import io.belay.sbe.runner.RunnerSessionCommandEncoder;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class CommandWindow
 {
-    /** The length of a RunnerCommand without its bytes. */
+    /** The length of a RunnerCommand or a RunnerSessionCommand without its bytes. */
     static final int HEADER_LENGTH =
         Entry.HEADER_LENGTH + RunnerCommandEncoder.BLOCK_LENGTH + RunnerCommandEncoder.bytesHeaderLength();
     static final int BYTES_MAX = 4 << 20;
@@ -31,11 +32,15 @@ final class CommandWindow
     private final RecordQueue commands = new RecordQueue();
     /** The sequence of the last append of each command that was sent and is not yet durable. */
     private final long[] appendSequences = new long[GatewayTable.WINDOW];
+    /** The txid of each command that is durable. */
+    private final long[] txids = new long[GatewayTable.WINDOW];
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[0]);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final RunnerCommandEncoder encoder = new RunnerCommandEncoder();
     private final Crc32c crc = new Crc32c();
+    private final RunnerSessionCommandEncoder sessionEncoder = new RunnerSessionCommandEncoder();
     private long session;
+    private boolean isAuthenticated;
     /** The commands up to here are in the log in order. */
     private long durable;
     private long durableTxid;
@@ -51,10 +56,11 @@ final class CommandWindow
     }
 
     /** Begins a session. No command may be waiting. */
-    void start(final long ofSession, final long firstSequence)
+    void start(final long ofSession, final long firstSequence, final boolean isAuthenticatedSession)
     {
         assert isEmpty() : size() + " commands of session " + session + " have no reply";
         session = ofSession;
+        isAuthenticated = isAuthenticatedSession;
         commands.restartAt(firstSequence);
         isPaused = false;
         resendAfter(firstSequence - 1);
@@ -97,8 +103,16 @@ final class CommandWindow
         }
 
         final int target = commands.reserve(HEADER_LENGTH + length);
-        encoder.wrapAndApplyHeader(commands.writableBuffer(), target, header)
-            .session(session).sequence(commands.last()).answered(answered()).putBytes(buffer, offset, length);
+        if (isAuthenticated)
+        {
+            sessionEncoder.wrapAndApplyHeader(commands.writableBuffer(), target, header)
+                .sender(0).unanswered(size()).session(session).sequence(commands.last()).putBytes(buffer, offset, length);
+        }
+        else
+        {
+            encoder.wrapAndApplyHeader(commands.writableBuffer(), target, header)
+                .session(session).sequence(commands.last()).answered(answered()).putBytes(buffer, offset, length);
+        }
 
         // A pipelining sender is about to offer more. Sent alone, this command would make those wait for a second fsync.
         if (commands.size() > 1 || repliesSinceOffer > 1)
@@ -162,6 +176,7 @@ final class CommandWindow
         {
             durable++;
             durableTxid = txid;
+            txids[slot(durable)] = txid;
         }
         else if (isAwaited(appendSequence))
         {
@@ -191,6 +206,15 @@ final class CommandWindow
         durable = Math.min(commands.last(), Math.max(sequence, answered()));
         sent = durable;
         durableTxid = 0;
+    }
+
+    /** Appends the commands after a sequence again, if a replica has passed the first of them without accepting it. */
+    void resendIfIgnored(final long received, final long appliedTxid)
+    {
+        if (durable > received && received >= answered() && txids[slot(received + 1)] <= appliedTxid)
+        {
+            resendAfter(received);
+        }
     }
 
     /** Returns whether a command after a sequence is believed to be in the log. */

@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 public final class ConcurrentGateway implements AutoCloseable
 {
     private final FutureCommands futures = new FutureCommands(this::wake);
+    private final FutureCommands queries = new FutureCommands(this::wake);
     private final Gateway gateway;
     private final long firstSequence;
     private final Thread thread;
@@ -32,7 +33,8 @@ public final class ConcurrentGateway implements AutoCloseable
 
     private ConcurrentGateway(final Gateway.Context context)
     {
-        gateway = Gateway.connect(context.copy().replyHandler(this::onReply));
+        gateway = Gateway.connect(context.copy().replyHandler((reply) -> complete(futures, reply))
+            .answerHandler((answer) -> complete(queries, answer)));
         firstSequence = gateway.nextSequence();
         thread = Daemons.create("belay-gateway " + context.market, this::run);
     }
@@ -76,6 +78,29 @@ public final class ConcurrentGateway implements AutoCloseable
     }
 
     /**
+     * Submits a linearizable query without blocking; see {@link Gateway#query}.
+     *
+     * @param query the bytes, which are copied.
+     * @return the answer. The future fails with a {@link CommandException} if there is none, or with an
+     *         {@link IllegalArgumentException} if the query is too long.
+     */
+    public CompletableFuture<Reply> query(final byte[] query)
+    {
+        return queries.submit(query.clone());
+    }
+
+    /**
+     * Submits a query as {@link #query(byte[])} does.
+     *
+     * @param query the text, which is encoded as UTF-8.
+     * @return the answer.
+     */
+    public CompletableFuture<Reply> query(final String query)
+    {
+        return queries.submit(query.getBytes(UTF_8));
+    }
+
+    /**
      * Returns the sequence of this gateway's first command; see {@link Gateway#nextSequence}.
      *
      * @return the sequence, from 1.
@@ -100,16 +125,17 @@ public final class ConcurrentGateway implements AutoCloseable
         gateway.wake();
     }
 
-    private void onReply(final Reply reply)
+    private void complete(final FutureCommands waiting, final Reply reply)
     {
         failure = gateway.failure();
-        futures.complete(reply, failure);
+        waiting.complete(reply, failure);
     }
 
     private void run()
     {
         final FutureCommands.Target target = gateway::offer;
-        final BooleanSupplier hasWork = () -> isCloseRequested || futures.hasWork();
+        final FutureCommands.Target queryTarget = gateway::query;
+        final BooleanSupplier hasWork = () -> isCloseRequested || futures.hasWork() || queries.hasWork();
         StateMachineException reason = null;
         try (gateway)
         {
@@ -117,6 +143,7 @@ public final class ConcurrentGateway implements AutoCloseable
             {
                 Thread.interrupted(); // An interrupt that a dependent action has left would keep the thread from sleeping.
                 futures.drain(target);
+                queries.drain(queryTarget);
                 gateway.await(Long.MAX_VALUE, hasWork);
             }
         }
@@ -127,6 +154,7 @@ public final class ConcurrentGateway implements AutoCloseable
 
         failure = null == reason ? gateway.failure() : reason;
         futures.end(failure);
+        queries.end(failure);
     }
 
     /**

@@ -7,18 +7,24 @@ import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.ReplyCode;
 import io.belay.sbe.runner.RunnerCloseDecoder;
 import io.belay.sbe.runner.RunnerCommandDecoder;
+import io.belay.sbe.runner.RunnerConfirmDecoder;
 import io.belay.sbe.runner.RunnerOpenDecoder;
 import io.belay.sbe.runner.RunnerReplyEncoder;
+import io.belay.sbe.runner.RunnerSessionCommandDecoder;
+import io.belay.sbe.runner.RunnerSessionOpenDecoder;
 import io.belay.sbe.runner.RunnerSnapshotDecoder;
+import io.belay.sbe.runner.RunnerSnapshotRequestDecoder;
 import io.belay.sbe.runner.RunnerTermDecoder;
 import io.belay.sbe.runner.RunnerTickDecoder;
+import io.belay.sbe.runner.RunnerTimedTickDecoder;
+import io.belay.sbe.runner.RunnerTimeoutDecoder;
+import io.belay.sbe.runner.SessionCode;
 import io.belay.wire.Crc32c;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
-import io.belay.wire.MarketId;
-import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.Consumer;
 
 /**
  * Applies the frames of the log to the state machine and to the {@link ReplicatedState}. Deterministic: its only input is the
@@ -27,11 +33,14 @@ import org.agrona.DirectBuffer;
  */
 final class FrameApplier
 {
-    /** Limits the time that one frame takes, and ends a timer that keeps scheduling itself in the past. */
+    /** Ends a timer that keeps scheduling itself in the past. From format 2, the timers that already existed come on top. */
     static final int TIMERS_PER_FRAME = 1024;
     /** While this many bytes or this many outputs are waiting, commands are refused and timers are postponed. */
     static final int OUTPUT_BYTES_MAX = 64 << 20;
     static final int OUTPUT_COUNT_MAX = 1 << 20;
+
+    /** How far a new owner's timestamps start ahead of its clock, at most. */
+    private static final long CEILING_MS = 3_001;
 
     private final ReplicatedState state;
     private final StateMachine machine;
@@ -40,6 +49,7 @@ final class FrameApplier
     private final Listener listener;
     private final Step step;
     private final DivergenceCheck divergence;
+    private final SessionApplier sessions;
     private final Command command = new Command();
     private final Crc32c crc = new Crc32c();
     /** Takes the reply to a command of the primary, which is not kept. */
@@ -49,7 +59,12 @@ final class FrameApplier
     private final RunnerCommandDecoder commandDecoder = new RunnerCommandDecoder();
     private final RunnerTickDecoder tick = new RunnerTickDecoder();
     private final RunnerReplyEncoder replyEncoder = new RunnerReplyEncoder();
+    private final RunnerTimedTickDecoder timedTick = new RunnerTimedTickDecoder();
+    private final RunnerSessionCommandDecoder sessionCommand = new RunnerSessionCommandDecoder();
+    private final RunnerConfirmDecoder confirm = new RunnerConfirmDecoder();
+    private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
     private long stepCount;
+    private long hashedStepCount = -1;
     private long lastSkippedTxid;
 
     /** Observes what concerns the role of a replica. It is called within {@link #apply}, and must not change the state. */
@@ -65,6 +80,15 @@ final class FrameApplier
         }
 
         default void onTick()
+        {
+        }
+
+        /** Receives a tick that belongs to no term, such as a read barrier. */
+        default void onBarrier(final RunnerTickDecoder frame)
+        {
+        }
+
+        default void onSnapshotRequested(final boolean isAtPrimary)
         {
         }
 
@@ -93,6 +117,19 @@ final class FrameApplier
         this.listener = listener;
         step = new Step(state, mayPublish);
         divergence = new DivergenceCheck(state.txid);
+        sessions = new SessionApplier(state, this::onSessionEvent);
+    }
+
+    /** See {@link Step#trace}. */
+    void trace(final Consumer<String> trace)
+    {
+        step.trace = trace;
+    }
+
+    /** Returns whether the application's state is unchanged since the last tick at which replicas computed its hash. */
+    boolean isHashCurrent()
+    {
+        return hashedStepCount == stepCount;
     }
 
     DivergenceCheck divergence()
@@ -100,7 +137,7 @@ final class FrameApplier
         return divergence;
     }
 
-    /** Returns the number of commands and timers that this applier has passed to the state machine. */
+    /** Returns the number of commands, timers and session events that this applier has passed to the state machine. */
     long stepCount()
     {
         return stepCount;
@@ -121,40 +158,124 @@ final class FrameApplier
                 "between. Start the replica from a newer snapshot");
         }
 
-        final DirectBuffer buffer = frame.payload();
-        final boolean isOurs = Defect.NONE == MessageGuard.check(buffer, 0, frame.length()) &&
-            RunnerTermDecoder.SCHEMA_ID == Entry.schemaId(buffer, 0);
-        final int template = isOurs ? Entry.templateId(buffer, 0) : 0;
-        final RunnerTermDecoder term = RunnerTermDecoder.TEMPLATE_ID == template ? validTerm(frame) : null;
-        state.epoch = frame.epoch();
-        state.position = frame.position();
-        state.txid = frame.txid();
-        state.hlc = frame.hlc();
+        apply(frame.epoch(), frame.position(), frame.hlc(), frame.payload(), frame.length());
+    }
+
+    /** Applies the frame with the next txid. */
+    void apply(final long epoch, final long position, final long hlc, final DirectBuffer buffer, final int length)
+    {
+        final int template = RunnerMessages.templateOf(buffer, 0, length);
+        final RunnerTermDecoder term = RunnerTermDecoder.TEMPLATE_ID == template ? validTerm(buffer, epoch) : null;
+        final long previousMs = state.timestampMs();
+        state.epoch = epoch;
+        state.position = position;
+        state.txid++;
+        state.hlc = hlc;
         if (null != term || Epoch.nodeId(state.epoch) != Epoch.nodeId(state.termEpoch))
         {
             endTerm();
         }
 
+        if (null != term && term.format() > state.format)
+        {
+            state.format = term.format();
+            state.clock.advanceTo(0 == state.term ? state.timestampMs() - CEILING_MS : previousMs);
+        }
+
+        final boolean isTimedTick = state.isUpgraded() && advanceClock(template, buffer, previousMs);
         fireTimers();
+        if (isTimedTick)
+        {
+            onTick(tick);
+        }
+        else if (RunnerTermDecoder.TEMPLATE_ID == template)
+        {
+            onTerm(term);
+        }
+        else if (!state.isUpgraded() || !applyUpgraded(template, buffer))
+        {
+            applyOther(template, buffer);
+        }
+
+        reportTerminated();
+    }
+
+    /** Returns whether the frame is a RunnerTimedTick of the current term. Its RunnerTick is then in {@link #tick}. */
+    private boolean advanceClock(final int template, final DirectBuffer buffer, final long previousMs)
+    {
+        if (!state.isTermOpen || state.timestampMs() - previousMs > LogClock.JUMP_MS)
+        {
+            state.clock.onPossibleJump(state.txid);
+        }
+
+        if (RunnerTimedTickDecoder.TEMPLATE_ID != template || !wrapTickOfTerm(buffer))
+        {
+            state.clock.onFrame(state.timestampMs());
+            return false;
+        }
+
+        state.clock.onTick(timedTick, state.timestampMs());
+        state.delays.start(timedTick.seenTxid(), state.clock.elapsedMs());
+        state.outputLengthMax = Math.max(0, Math.min(timedTick.outputLengthMax(), Step.OUTPUT_LENGTH_MAX));
+        state.outputMarketId = timedTick.outputMarketId();
+
+        return true;
+    }
+
+    private boolean wrapTickOfTerm(final DirectBuffer buffer)
+    {
+        timedTick.wrapAndApplyHeader(buffer, 0, header).wrapTick(nested);
+
+        return state.isTermOpen && RunnerTickDecoder.TEMPLATE_ID == RunnerMessages.templateOf(nested) &&
+            state.term == tick.wrapAndApplyHeader(nested, 0, header).term();
+    }
+
+    /** Applies a frame that is new in format 2, or returns false. */
+    private boolean applyUpgraded(final int template, final DirectBuffer buffer)
+    {
+        switch (template)
+        {
+            case RunnerSessionCommandDecoder.TEMPLATE_ID -> onCommand(sessionCommand.wrapAndApplyHeader(buffer, 0, header));
+            case RunnerConfirmDecoder.TEMPLATE_ID -> sessions.onConfirm(confirm.wrapAndApplyHeader(buffer, 0, header));
+            case RunnerSessionOpenDecoder.TEMPLATE_ID ->
+                sessions.onOpen(new RunnerSessionOpenDecoder().wrapAndApplyHeader(buffer, 0, header));
+            case RunnerTimeoutDecoder.TEMPLATE_ID ->
+                sessions.onTimeout(new RunnerTimeoutDecoder().wrapAndApplyHeader(buffer, 0, header));
+            default ->
+            {
+                return RunnerTimedTickDecoder.TEMPLATE_ID == template; // The tick of a deposed primary.
+            }
+        }
+
+        return true;
+    }
+
+    private void applyOther(final int template, final DirectBuffer buffer)
+    {
         switch (template)
         {
             case RunnerCommandDecoder.TEMPLATE_ID -> onCommand(commandDecoder.wrapAndApplyHeader(buffer, 0, header));
             case RunnerTickDecoder.TEMPLATE_ID -> onTick(tick.wrapAndApplyHeader(buffer, 0, header));
-            case RunnerTermDecoder.TEMPLATE_ID -> onTerm(term);
-            case RunnerOpenDecoder.TEMPLATE_ID -> onOpen(new RunnerOpenDecoder().wrapAndApplyHeader(buffer, 0, header));
+            case RunnerOpenDecoder.TEMPLATE_ID -> sessions.onOpen(new RunnerOpenDecoder().wrapAndApplyHeader(buffer, 0, header));
             case RunnerCloseDecoder.TEMPLATE_ID ->
-                state.gateways.close(new RunnerCloseDecoder().wrapAndApplyHeader(buffer, 0, header).session());
+                sessions.onClose(new RunnerCloseDecoder().wrapAndApplyHeader(buffer, 0, header));
             case RunnerSnapshotDecoder.TEMPLATE_ID ->
                 onSnapshot(new RunnerSnapshotDecoder().wrapAndApplyHeader(buffer, 0, header));
+            case RunnerSnapshotRequestDecoder.TEMPLATE_ID ->
+            {
+                state.foreignFrameCount += state.isUpgraded() ? 0 : 1; // As a replica of version 0.3 counts it.
+                listener.onSnapshotRequested(
+                    Flag.T == new RunnerSnapshotRequestDecoder().wrapAndApplyHeader(buffer, 0, header).atPrimary());
+            }
             default -> state.foreignFrameCount++;
         }
     }
 
     /** Returns null if the frame is a duplicate, is outdated, or was numbered by another node than its sender's. */
-    private RunnerTermDecoder validTerm(final CommittedFrame frame)
+    private RunnerTermDecoder validTerm(final DirectBuffer buffer, final long epoch)
     {
-        final RunnerTermDecoder term = new RunnerTermDecoder().wrapAndApplyHeader(frame.payload(), 0, header);
-        if (term.previousTerm() != state.term || term.nodeId() != Epoch.nodeId(frame.epoch()) ||
+        final RunnerTermDecoder term = new RunnerTermDecoder().wrapAndApplyHeader(buffer, 0, header);
+        if (term.previousTerm() != state.term || term.nodeId() != Epoch.nodeId(epoch) ||
             term.applicationVersion() < Math.max(1, state.version))
         {
             return null;
@@ -163,13 +284,13 @@ final class FrameApplier
         if (term.format() > ReplicatedState.FORMAT)
         {
             throw new StateMachineException(StateMachineException.Code.VERSION, "the log has format " + term.format() +
-                " from txid " + frame.txid() + " on, which this version of Belay does not know: upgrade belay-runner");
+                " from txid " + (state.txid + 1) + " on, which this version of Belay does not know: upgrade belay-runner");
         }
 
         if (term.applicationVersion() > version)
         {
             throw new StateMachineException(StateMachineException.Code.VERSION, "version " + term.applicationVersion() +
-                " of the application became the primary at txid " + frame.txid() + ", but this is version " + version +
+                " of the application became the primary at txid " + (state.txid + 1) + ", but this is version " + version +
                 ": upgrade the application");
         }
 
@@ -208,15 +329,44 @@ final class FrameApplier
         }
     }
 
-    private void onOpen(final RunnerOpenDecoder open)
+    /** @param reason null for a new session. */
+    private void onSessionEvent(final Session session, final CloseReason reason)
     {
-        final long instance = open.instance();
-        final long seenTxid = open.seenTxid();
-        final long firstSequence = open.firstSequence();
-        final String name = open.name();
-        if (0 != state.term && 0 != instance && (name.isEmpty() || MarketId.isName(name)))
+        if (skipList.hasCommand(state.txid))
         {
-            state.gateways.open(name, instance, seenTxid, firstSequence, state.txid);
+            lastSkippedTxid = state.txid;
+            state.addToDigest(session.id()); // A replica that does not skip it must differ.
+            return;
+        }
+
+        stepCount++;
+        step.begin(false);
+        try
+        {
+            if (null == reason)
+            {
+                machine.onSessionOpen(session, step);
+            }
+            else
+            {
+                machine.onSessionClose(session, reason, step);
+            }
+        }
+        catch (final Exception | Error ex)
+        {
+            throw failure(null == reason ? "onSessionOpen" : "onSessionClose", Long.toString(state.txid), ex);
+        }
+        finally
+        {
+            step.end();
+        }
+    }
+
+    private void reportTerminated()
+    {
+        while (!step.terminated.isEmpty())
+        {
+            sessions.close(step.terminated.remove(), SessionCode.TERMINATED, CloseReason.TERMINATED);
         }
     }
 
@@ -227,6 +377,11 @@ final class FrameApplier
 
     private void onTick(final RunnerTickDecoder frame)
     {
+        if (0 == frame.term())
+        {
+            listener.onBarrier(frame);
+        }
+
         if (!state.isTermOpen || frame.term() != state.term)
         {
             return;
@@ -247,6 +402,7 @@ final class FrameApplier
         if (Flag.T == frame.requestsHash() && version == state.version) // Another version may hash the same state differently.
         {
             divergence.hash.set(state.txid, stateHash());
+            hashedStepCount = stepCount;
         }
 
         listener.onTick();
@@ -288,9 +444,10 @@ final class FrameApplier
 
     private void fireTimers()
     {
-        for (int i = 0; i < TIMERS_PER_FRAME && state.timers.nextDeadlineMs() <= state.timeMs() && !isOutputFull(); i++)
+        final int countMax = TIMERS_PER_FRAME + (state.isUpgraded() ? state.timerCount() : 0);
+        for (int i = 0; i < countMax && null != dueTimers() && !isOutputFull(); i++)
         {
-            final long id = state.timers.removeNext();
+            final long id = dueTimers().removeNext();
             if (skipList.hasTimer(state.txid, id))
             {
                 lastSkippedTxid = state.txid;
@@ -299,8 +456,16 @@ final class FrameApplier
             else
             {
                 fire(id);
+                reportTerminated();
             }
         }
+    }
+
+    /** Returns a queue whose first timer is due, or null. */
+    private TimerQueue dueTimers()
+    {
+        return state.timers.nextDeadlineMs() <= state.timeMs() ? state.timers :
+            state.delays.started.nextDeadlineMs() <= state.clock.elapsedMs() ? state.delays.started : null;
     }
 
     private void fire(final long id)
@@ -325,36 +490,63 @@ final class FrameApplier
     {
         final long session = frame.session();
         final long sequence = frame.sequence();
+        frame.wrapBytes(command.view());
         if (session < 0)
         {
             if (state.isTermOpen && -session == state.term && sequence == state.termSequence + 1)
             {
                 state.termSequence = sequence;
                 primaryReplies.restartAt(sequence);
-                execute(frame, "", primaryReplies);
+                execute(Session.PRIMARY, sequence, primaryReplies);
                 listener.onPrimaryReply(primaryReplies.buffer(), primaryReplies.offset(sequence));
             }
 
             return;
         }
 
-        final GatewayTable.Sender sender = state.gateways.findSession(session);
-        if (null != sender && sequence == sender.received + 1)
+        final Sender sender = state.gateways.findSession(session);
+        if (null != sender && !sender.isAuthenticated)
         {
-            sender.onCommand(sequence, frame.answered(), state.txid);
+            sessions.announce(sender);
+            onCommand(sender, sequence, frame.answered());
+        }
+    }
+
+    private void onCommand(final RunnerSessionCommandDecoder frame)
+    {
+        final Sender sender = state.gateways.findSession(frame.session());
+        if (null == sender || !sender.accepts(frame.sender()))
+        {
+            return;
+        }
+
+        if (state.clock.isKnown())
+        {
+            frame.wrapBytes(command.view());
+            onCommand(sender, frame.sequence(), frame.sequence() - frame.unanswered());
+        }
+        else
+        {
+            sender.ignoredTxid = state.txid; // The command could overtake timers that are due. The gateway appends it again.
+        }
+    }
+
+    private void onCommand(final Sender sender, final long sequence, final long answered)
+    {
+        if (sender.isOpen() && sequence == sender.received + 1)
+        {
+            sender.onCommand(sequence, answered, state.txid);
             if (sequence > sender.replies.last())
             {
-                execute(frame, sender.name, sender.replies);
+                execute(sender.session, sequence, sender.replies);
             }
         }
     }
 
-    /** Applies or refuses a command, and adds its reply to a queue. */
-    private void execute(final RunnerCommandDecoder frame, final String gateway, final RecordQueue replies)
+    /** Applies or refuses the bytes in {@link #command}, and adds the reply to a queue. */
+    private void execute(final Session session, final long sequence, final RecordQueue replies)
     {
-        final long sequence = frame.sequence();
-        frame.wrapBytes(command.view());
-        command.sender(gateway, sequence);
+        command.sender(session, sequence);
         final int commandCrc = crc.compute(command.buffer(), 0, command.length());
         final ReplyCode code =
             skipList.hasCommand(state.txid) ? ReplyCode.SKIPPED : isOutputFull() ? ReplyCode.OUTPUT_FULL : call();

@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -71,9 +72,12 @@ public final class Gateway implements AutoCloseable
 {
     /** Returned by {@link #offer} if 1,024 commands, or 4 MiB of them, have no reply yet. Poll, and try again. */
     public static final long TRY_LATER = Market.TRY_LATER;
+    /** The maximum length of a query in bytes. */
+    public static final int QUERY_LENGTH_MAX = 4096;
 
     /** The outcomes of appends, and the search for a new owner, do not wake the thread. */
     private static final long BUSY_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Context config;
@@ -81,7 +85,9 @@ public final class Gateway implements AutoCloseable
     private final CallGuard guard = new CallGuard("Gateway", this::release);
     private final ExecutorService connector = Executors.newCachedThreadPool(Daemons.factory("belay-gateway-connect"));
     private final ClientLogAppender log = new ClientLogAppender(this::target, connector);
+    private final UnreachedReplicas unreached = new UnreachedReplicas(connector);
     private BelayDriver embeddedDriver;
+    private Sleeper sleeper;
     private AeronStreams aeron;
     private GatewayCycle cycle;
 
@@ -96,8 +102,8 @@ public final class Gateway implements AutoCloseable
      *
      * @param context the settings, which are copied.
      * @return the gateway, which the caller must close.
-     * @throws StateMachineException with the code {@code UNREACHABLE}, {@code TIMEOUT}, {@code UNKNOWN_SEQUENCE} or
-     *         {@code INTERRUPTED}.
+     * @throws StateMachineException with the code {@code UNREACHABLE}, {@code TIMEOUT}, {@code UNKNOWN_SEQUENCE},
+     *         {@code SESSION_REFUSED}, {@code VERSION} or {@code INTERRUPTED}.
      * @throws IllegalArgumentException if the settings are incomplete or contradict each other.
      */
     public static Gateway connect(final Context context)
@@ -151,7 +157,6 @@ public final class Gateway implements AutoCloseable
     private List<GatewayCycle.Streams> openStreams(final long timeoutNs)
     {
         final List<GatewayCycle.Streams> streams = new ArrayList<>();
-        final Sleeper sleeper;
         try
         {
             embeddedDriver =
@@ -161,7 +166,7 @@ public final class Gateway implements AutoCloseable
             aeron = AeronStreams.connect(directory, "belay-gateway", timeoutNs, Loggers.debugHandler(Gateway.class));
             sleeper = Sleeper.ofCaller(Path.of(directory));
             idler.use(sleeper);
-            streams.add(openStreams("", sleeper));
+            streams.add(openStreams(""));
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -172,22 +177,28 @@ public final class Gateway implements AutoCloseable
 
         for (final String address : config.replicas)
         {
-            try
-            {
-                streams.add(openStreams(address, sleeper));
-            }
-            catch (final IOException | RuntimeException ex)
-            {
-                // The name of a machine that has failed may no longer resolve, while the other replica is the primary.
-                System.getLogger(Gateway.class.getName()).log(System.Logger.Level.WARNING, "the replica at " + address +
-                    " cannot be reached, so this gateway cannot follow a failover to it: " + ex.getMessage());
-            }
+            tryToReach(address, streams::add, System.Logger.Level.WARNING);
         }
 
         return streams;
     }
 
-    private GatewayCycle.Streams openStreams(final String address, final Sleeper sleeper) throws IOException
+    /** The name of a machine that has failed may not resolve, while the other replica is the primary. */
+    private void tryToReach(final String address, final Consumer<GatewayCycle.Streams> onReached, final System.Logger.Level level)
+    {
+        try
+        {
+            onReached.accept(openStreams(address));
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            unreached.add(address);
+            Loggers.of(Gateway.class).log(level, "the replica at " + address + " cannot be reached, and is tried again every " +
+                "second: " + ex.getMessage());
+        }
+    }
+
+    private GatewayCycle.Streams openStreams(final String address) throws IOException
     {
         final int streamId = ServiceStreams.newReplyStreamId(aeron, address.isEmpty());
 
@@ -233,10 +244,35 @@ public final class Gateway implements AutoCloseable
     }
 
     /**
-     * Sends what is due, and passes the replies that have arrived to the handler. Does not block or allocate, except during a
-     * failover. The end of the gateway does not throw here: see {@link #failure()}.
+     * Submits a query to {@link StateMachine#onQuery}, without blocking or allocating. It is not written to the log, and is
+     * linearizable: it reflects every command whose reply or message any gateway had received before this call. It may overtake
+     * commands in flight. Exactly one result follows at the {@linkplain Context#answerHandler answer handler}, in order.
      *
-     * @return the number of replies delivered.
+     * @param buffer contains the query, which is copied.
+     * @param offset the index of its first byte.
+     * @param length its length in bytes, from 0 to {@link #QUERY_LENGTH_MAX}.
+     * @return the query's number, from 1; or {@link #TRY_LATER} if 64 queries have no answer yet.
+     * @throws IllegalArgumentException if the query is too long.
+     * @throws StateMachineException if the gateway has ended.
+     */
+    public long query(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final boolean isOutermost = guard.enter();
+        try
+        {
+            return cycle.query(buffer, offset, length);
+        }
+        finally
+        {
+            guard.exit(isOutermost);
+        }
+    }
+
+    /**
+     * Sends what is due, and passes what has arrived to the handlers. Does not block or allocate, except during a failover. The
+     * end of the gateway does not throw here: see {@link #failure()}.
+     *
+     * @return the number of replies, answers and messages delivered.
      * @throws IllegalStateException if called from the handler.
      */
     public int poll()
@@ -245,10 +281,10 @@ public final class Gateway implements AutoCloseable
     }
 
     /**
-     * Polls until a reply has been delivered, the timeout expires, the thread is interrupted or the gateway ends.
+     * Polls until something has been delivered, the timeout expires, the thread is interrupted or the gateway ends.
      *
      * @param timeoutNs the maximum time to wait, in nanoseconds.
-     * @return the number of replies delivered.
+     * @return the number of replies, answers and messages delivered.
      * @throws IllegalStateException if called from the handler.
      */
     public int await(final long timeoutNs)
@@ -283,7 +319,7 @@ public final class Gateway implements AutoCloseable
                     return count;
                 }
 
-                idler.idle(Math.min(leftNs, cycle.commands().isEmpty() ? IDLE_SLEEP_NS : BUSY_SLEEP_NS), hasOtherWork);
+                idler.idle(Math.min(leftNs, 0 == cycle.inFlight() ? IDLE_SLEEP_NS : BUSY_SLEEP_NS), hasOtherWork);
             }
         }
         finally
@@ -304,9 +340,16 @@ public final class Gateway implements AutoCloseable
             endWithoutDriver(null);
         }
 
+        final long nowNs = System.nanoTime();
+        final String resolved = null == cycle.failure() ? unreached.poll(nowNs) : null;
+        if (null != resolved)
+        {
+            tryToReach(resolved, cycle::add, System.Logger.Level.DEBUG);
+        }
+
         try
         {
-            return cycle.poll(System.nanoTime());
+            return cycle.poll(nowNs);
         }
         catch (final TransportException ex)
         {
@@ -328,13 +371,13 @@ public final class Gateway implements AutoCloseable
     }
 
     /**
-     * Returns the number of commands whose replies have not been delivered.
+     * Returns the number of commands and queries whose results have not been delivered.
      *
-     * @return at most 1,024.
+     * @return at most 1,024 commands and 64 queries.
      */
     public int inFlight()
     {
-        return cycle.commands().size();
+        return cycle.inFlight();
     }
 
     /**
@@ -370,7 +413,8 @@ public final class Gateway implements AutoCloseable
 
     /**
      * Closes the gateway without waiting for replies. The commands in flight complete as {@link Reply.Code#UNKNOWN}. If called
-     * from the handler, it takes effect when the poll returns. Idempotent.
+     * from the handler, it takes effect when the poll returns. It waits up to 250 ms for the end of the session to be stored.
+     * Idempotent.
      */
     @Override
     public void close()
@@ -379,15 +423,29 @@ public final class Gateway implements AutoCloseable
         guard.close();
     }
 
+    private void closeSession()
+    {
+        final long startNs = System.nanoTime();
+        if (aeron.isDriverAlive())
+        {
+            cycle.sendClose();
+            while (cycle.isClosePending() && System.nanoTime() - startNs < CLOSE_TIMEOUT_NS && !Interrupts.isPending())
+            {
+                idler.idle(BUSY_SLEEP_NS, () -> false);
+            }
+        }
+    }
+
     private void release()
     {
         try
         {
             if (null != cycle)
             {
-                if (null == cycle.failure())
+                if (null == cycle.failure() || StateMachineException.Code.SESSION_CLOSED == cycle.failure().code() ||
+                    StateMachineException.Code.TIMEOUT == cycle.failure().code())
                 {
-                    cycle.sendClose();
+                    closeSession();
                 }
 
                 cycle.end(new StateMachineException(StateMachineException.Code.CLOSED, "the gateway is closed"));
@@ -413,6 +471,10 @@ public final class Gateway implements AutoCloseable
         List<String> replicas = List.of();
         LinkConfig link;
         ReplyHandler replyHandler = (reply) -> { };
+        ReplyHandler answerHandler = (answer) -> { };
+        MessageHandler messageHandler;
+        long firstMessage;
+        Duration sessionTimeout = Duration.ZERO;
         Duration timeout = Duration.ofMinutes(2);
         Duration connectTimeout = Duration.ofSeconds(30);
         IdleStrategy idleStrategy;
@@ -431,7 +493,7 @@ public final class Gateway implements AutoCloseable
 
         /**
          * Names the gateway, so that it can resume after a restart; see {@link #firstSequence}. A later gateway with the same
-         * name replaces this one.
+         * name replaces this one. The name belongs to the {@linkplain Session#principal secret} that has used it first.
          *
          * @param value 1 to 64 letters, digits or {@code ._/-}. By default the gateway is anonymous.
          * @return this context.
@@ -513,6 +575,61 @@ public final class Gateway implements AutoCloseable
         }
 
         /**
+         * Sets the handler for the answers to {@link Gateway#query}. A {@link ConcurrentGateway} ignores it.
+         *
+         * @param handler the handler. The sequence of each reply is the number of its query. By default they are discarded.
+         * @return this context.
+         */
+        public Context answerHandler(final ReplyHandler handler)
+        {
+            answerHandler = Objects.requireNonNull(handler, "answerHandler");
+            return this;
+        }
+
+        /**
+         * Lets the gateway receive the {@linkplain Step#send(String, byte[]) messages} of the state machine. A
+         * {@link ConcurrentGateway} calls the handler on its own thread, and ends if it throws.
+         *
+         * @param handler the handler. An exception from it propagates from the poll, and this gateway continues with the next
+         *                message. By default there is none, and the state machine cannot send to this gateway.
+         * @return this context.
+         */
+        public Context messageHandler(final MessageHandler handler)
+        {
+            messageHandler = Objects.requireNonNull(handler, "messageHandler");
+            return this;
+        }
+
+        /**
+         * Sets the first message to receive, for a gateway with a {@link #name} that has restarted.
+         *
+         * @param number one more than the last {@linkplain Message#number number} that the application has recorded. By default
+         *               the gateway continues after the last message that it has confirmed, so after a crash it can receive
+         *               those of the last half second again.
+         * @return this context.
+         */
+        public Context firstMessage(final long number)
+        {
+            firstMessage = Arguments.positive(number, "firstMessage");
+            return this;
+        }
+
+        /**
+         * Makes the primary close the session if it hears nothing from this gateway, for cancel-on-disconnect. The gateway sends
+         * ten heartbeats a second while it is polled. The timeout starts again after each failover.
+         *
+         * @param value from 500 ms to 24 hours. By default a session never times out.
+         * @return this context.
+         */
+        public Context sessionTimeout(final Duration value)
+        {
+            Arguments.check(value.compareTo(Duration.ofMillis(500)) >= 0 && value.compareTo(Duration.ofHours(24)) <= 0,
+                "sessionTimeout is " + value + ", but must be from 500 ms to 24 hours");
+            sessionTimeout = value;
+            return this;
+        }
+
+        /**
          * Sets how long commands may wait without any reply. The gateway then ends, and they complete as {@link
          * Reply.Code#UNKNOWN}.
          *
@@ -550,6 +667,11 @@ public final class Gateway implements AutoCloseable
             return this;
         }
 
+        boolean usesSessionFeatures()
+        {
+            return null != messageHandler || !sessionTimeout.isZero();
+        }
+
         Context copy()
         {
             final Context copy = new Context().market(Arguments.required(market, "market"));
@@ -559,9 +681,15 @@ public final class Gateway implements AutoCloseable
             copy.replicas = replicas;
             copy.link = link;
             copy.replyHandler = replyHandler;
+            copy.answerHandler = answerHandler;
+            copy.messageHandler = messageHandler;
+            copy.firstMessage = firstMessage;
+            copy.sessionTimeout = sessionTimeout;
             copy.timeout = timeout;
             copy.connectTimeout = connectTimeout;
             copy.idleStrategy = idleStrategy;
+            Arguments.check(0 == firstMessage || (!name.isEmpty() && null != messageHandler),
+                "firstMessage needs a name and a messageHandler");
             Arguments.check(0 == firstSequence || !name.isEmpty(), "firstSequence needs a name, by which the gateway is " +
                 "recognised");
 

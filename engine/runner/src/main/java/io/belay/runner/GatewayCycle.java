@@ -9,26 +9,31 @@ import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.ReplyCode;
 import io.belay.sbe.runner.RoleCode;
+import io.belay.sbe.runner.RunnerAnswerDecoder;
 import io.belay.sbe.runner.RunnerCloseEncoder;
 import io.belay.sbe.runner.RunnerHelloEncoder;
+import io.belay.sbe.runner.RunnerMessageDecoder;
 import io.belay.sbe.runner.RunnerOpenEncoder;
+import io.belay.sbe.runner.RunnerOrderedReplyDecoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.sbe.runner.RunnerSessionHelloEncoder;
+import io.belay.sbe.runner.RunnerSessionOpenEncoder;
+import io.belay.sbe.runner.RunnerSessionStatusDecoder;
 import io.belay.sbe.runner.RunnerStatusDecoder;
+import io.belay.sbe.runner.SessionCode;
 import io.belay.transport.HostAddress;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.RetryTimer;
 import io.belay.transport.ServerConnection;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,7 +52,9 @@ final class GatewayCycle
     private final LogAppender log;
     private final ReplyHandler handler;
     private final CommandWindow commands;
-    private final Connection[] connections;
+    private final QueryWindow queries = new QueryWindow();
+    private final MessageReceiver messages;
+    private final List<Connection> connections = new ArrayList<>();
     private final long timeoutNs;
     private final byte[] name;
     private final RetryTimer openRetry = new RetryTimer();
@@ -59,13 +66,24 @@ final class GatewayCycle
     private final RunnerHelloEncoder hello = new RunnerHelloEncoder();
     private final RunnerStatusDecoder status = new RunnerStatusDecoder();
     private final RunnerReplyDecoder replyDecoder = new RunnerReplyDecoder();
+    private final RunnerSessionHelloEncoder sessionHello = new RunnerSessionHelloEncoder();
+    private final RunnerSessionStatusDecoder sessionStatus = new RunnerSessionStatusDecoder();
+    private final RunnerOrderedReplyDecoder orderedReply = new RunnerOrderedReplyDecoder();
+    private final RunnerMessageDecoder messageDecoder = new RunnerMessageDecoder();
+    private final RunnerAnswerDecoder answer = new RunnerAnswerDecoder();
+    private final ExpandableArrayBuffer envelope = new ExpandableArrayBuffer();
+    private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
     /** The nodes' addresses for remote appends, as the replicas have reported them. */
     private final Map<String, String> addresses = new TreeMap<>();
     /** The newest status of a primary. */
     private long epoch;
     private long term;
     private long statusTxid;
+    private long statusReceived;
     private long statusNs;
+    /** The format of the session or the log, or 0 if the primary is of version 0.3. */
+    private int format;
+    private Connection primaryConnection;
     private String primaryNode;
     private Role otherRole;
     /** The lowest txid at which a request to open the session is known to be durable. */
@@ -74,6 +92,11 @@ final class GatewayCycle
     private long session;
     /** The newest epoch in which something of this session is known to have been committed. */
     private long committedEpoch;
+    /** Whether the session uses the frames of format 2. */
+    private boolean isAuthenticated;
+    /** The last message to deliver before a closed session ends. */
+    private long finalMessage = Long.MAX_VALUE;
+    private long closeSequence = Market.TRY_LATER;
     private StateMachineException failure;
     private long nowNs;
     private long progressNs;
@@ -98,6 +121,7 @@ final class GatewayCycle
         private long replica;
         private long primary;
         private boolean isDuplicate;
+        private long primaryNs;
 
         Connection(final Streams streams, final long id)
         {
@@ -113,7 +137,7 @@ final class GatewayCycle
                 hello.wrapAndApplyHeader(out, 0, headerEncoder).connection(id).instance(instance).answered(commands.answered())
                     .streamId(streams.streamId).wantsReplies(isDuplicate ? Flag.F : Flag.T)
                     .putEndpoint(endpoint, 0, endpoint.length).putName(name, 0, name.length);
-                if (streams.connection.requests().offer(out, 0, hello.limit()))
+                if (offerHello())
                 {
                     timer.onSent(nowNs);
                 }
@@ -124,18 +148,39 @@ final class GatewayCycle
             }
         }
 
+        /** A replica of version 0.3 ignores the first message. None can be running once a session has format 2. */
+        private boolean offerHello()
+        {
+            final boolean isUpgraded = isOpened() && isAuthenticated;
+            sessionHello.wrapAndApplyHeader(envelope, 0, headerEncoder)
+                .lastMessage(isUpgraded ? messages.last() : GatewayConnection.NO_MESSAGES).putHello(out, 0, hello.limit());
+
+            return streams.connection.requests().offer(envelope, 0, sessionHello.limit()) &&
+                (isUpgraded || streams.connection.requests().offer(out, 0, hello.limit()));
+        }
+
         @Override
         public boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
         {
-            final int template = null == failure && Defect.NONE == MessageGuard.check(buffer, offset, length) ?
-                Entry.templateId(buffer, offset) : 0;
-            if (RunnerReplyDecoder.TEMPLATE_ID == template)
+            switch (null == failure ? RunnerMessages.templateOf(buffer, offset, length) : 0)
             {
-                onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, header));
-            }
-            else if (RunnerStatusDecoder.TEMPLATE_ID == template)
-            {
-                onStatus(this, status.wrapAndApplyHeader(buffer, offset, header));
+                case RunnerReplyDecoder.TEMPLATE_ID -> onReply(replyDecoder.wrapAndApplyHeader(buffer, offset, header));
+                case RunnerOrderedReplyDecoder.TEMPLATE_ID -> onReply(orderedReply.wrapAndApplyHeader(buffer, offset, header));
+                case RunnerMessageDecoder.TEMPLATE_ID -> deliver(messageDecoder.wrapAndApplyHeader(buffer, offset, header));
+                case RunnerAnswerDecoder.TEMPLATE_ID -> onAnswer(answer.wrapAndApplyHeader(buffer, offset, header));
+                case RunnerStatusDecoder.TEMPLATE_ID -> onStatus(this, status.wrapAndApplyHeader(buffer, offset, header), null);
+                case RunnerSessionStatusDecoder.TEMPLATE_ID ->
+                {
+                    sessionStatus.wrapAndApplyHeader(buffer, offset, header).wrapStatus(nested);
+                    if (RunnerStatusDecoder.TEMPLATE_ID == RunnerMessages.templateOf(nested))
+                    {
+                        onStatus(this, status.wrapAndApplyHeader(nested, 0, header), sessionStatus);
+                    }
+                }
+                default ->
+                {
+                    // The message is malformed, or the gateway has ended.
+                }
             }
 
             return true;
@@ -159,12 +204,18 @@ final class GatewayCycle
         this.log = log;
         this.handler = handler;
         commands = new CommandWindow(log);
-        connections = IntStream.range(0, streams.size()).mapToObj((i) -> new Connection(streams.get(i), instance + i))
-            .toArray(Connection[]::new);
+        messages = new MessageReceiver(config.messageHandler, log);
+        streams.forEach(this::add);
         timeoutNs = config.timeout.toNanos();
         name = config.name.getBytes(UTF_8);
         nowNs = startNs;
         progressNs = startNs;
+    }
+
+    /** Adds the streams to a replica. */
+    void add(final Streams streams)
+    {
+        connections.add(new Connection(streams, instance + connections.size()));
     }
 
     /** Returns whether the session has been opened, although it may have ended since. */
@@ -198,37 +249,60 @@ final class GatewayCycle
     /** Returns the command's sequence, or {@link Market#TRY_LATER}. */
     long offer(final DirectBuffer buffer, final int offset, final int length)
     {
-        if (null != failure)
-        {
-            throw new StateMachineException(failure.code(), failure.getMessage(), failure);
-        }
+        requireUsable();
 
         return commands.offer(buffer, offset, length);
     }
 
-    /** Runs one duty cycle, and returns the number of replies that it has delivered. */
+    /** Returns the query's number, or {@link Market#TRY_LATER}. */
+    long query(final DirectBuffer buffer, final int offset, final int length)
+    {
+        requireUsable();
+
+        return queries.offer(buffer, offset, length);
+    }
+
+    private void requireUsable()
+    {
+        if (null != failure)
+        {
+            throw new StateMachineException(failure.code(), failure.getMessage(), failure);
+        }
+    }
+
+    /** Returns the number of commands and queries that have no result. */
+    int inFlight()
+    {
+        return commands.size() + queries.size();
+    }
+
+    /** Runs one duty cycle, and returns the number of replies, answers and messages that it has delivered. */
     int poll(final long timeNs)
     {
-        progressNs = commands.isEmpty() ? timeNs : timeNs - nowNs > PAUSE_NS ? progressNs + (timeNs - nowNs) : progressNs;
+        progressNs = 0 == inFlight() ? timeNs : timeNs - nowNs > PAUSE_NS ? progressNs + (timeNs - nowNs) : progressNs;
         nowNs = timeNs;
         replyCount = 0;
         if (null == failure)
         {
             if (isOpened())
             {
+                commands.resendIfIgnored(statusReceived, Long.MAX_VALUE == finalMessage ? statusTxid : 0);
                 commands.poll(nowNs);
+                messages.confirmIfDue(session, nowNs);
             }
             else
             {
                 log.poll(onOpenOutcome);
             }
 
-            for (final Connection connection : connections)
+            for (int i = 0; i < connections.size(); i++)
             {
+                final Connection connection = connections.get(i);
                 connection.streams.connection.replies().poll(connection, MESSAGES_MAX);
                 connection.sendHello();
             }
 
+            queries.poll(nowNs);
             sendOpen();
             log.flush();
         }
@@ -245,6 +319,13 @@ final class GatewayCycle
             handler.onReply(reply.empty(Reply.Code.UNKNOWN, commands.removeOldest()));
         }
 
+        for (int left = null != failure || 0 == format ? queries.size() : 0; left > 0; left--)
+        {
+            replyCount++;
+            config.answerHandler.onReply(reply.failedQuery(queries.removeOldest(),
+                null != failure ? failure.getMessage() : "the primary has no queries: upgrade its belay-runner to version 0.4"));
+        }
+
         return replyCount;
     }
 
@@ -252,18 +333,66 @@ final class GatewayCycle
     {
         if (!isOpened() && null == failure && null != primaryNode && openRetry.isDue(nowNs) && log.open())
         {
-            final int length = new RunnerOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).instance(instance)
-                .seenTxid(statusTxid).firstSequence(config.firstSequence).putName(name, 0, name.length).limit();
-            if (Market.TRY_LATER != log.append(out, length))
+            if (!isAuthenticated && config.usesSessionFeatures())
+            {
+                end(new StateMachineException(StateMachineException.Code.VERSION, "the log of market '" + config.market +
+                    "' has the format of version 0.3, without messages or session timeouts. Upgrade belay-runner at all " +
+                    "replicas, and raise Replica.Context.version"));
+            }
+            else if (Market.TRY_LATER != log.append(out, encodeOpen()))
             {
                 openRetry.onSent(nowNs);
             }
         }
     }
 
+    private int encodeOpen()
+    {
+        if (!isAuthenticated)
+        {
+            return new RunnerOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).instance(instance).seenTxid(statusTxid)
+                .firstSequence(config.firstSequence).putName(name, 0, name.length).limit();
+        }
+
+        return new RunnerSessionOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).sender(0)
+            .timeoutMs((int)config.sessionTimeout.toMillis()).instance(instance).seenTxid(statusTxid)
+            .firstSequence(config.firstSequence).firstMessage(config.firstMessage).principal("")
+            .receivesMessages(RunnerMessages.flag(null != config.messageHandler)).putName(name, 0, name.length).limit();
+    }
+
     private void onOpenOutcome(final long txid)
     {
         openTxid = txid > 0 ? Math.min(openTxid, txid) : openTxid;
+    }
+
+    private void deliver(final RunnerMessageDecoder message)
+    {
+        if (isOpened() && messages.isNext(message, commands.answered()))
+        {
+            committedEpoch = Math.max(committedEpoch, message.epoch());
+            replyCount++;
+            messages.deliver(message);
+        }
+    }
+
+    private void onAnswer(final RunnerAnswerDecoder message)
+    {
+        if (queries.isOldest(message.number()))
+        {
+            progressNs = commands.isEmpty() ? nowNs : progressNs;
+            replyCount++;
+            queries.removeOldest();
+            config.answerHandler.onReply(reply.wrap(message));
+        }
+    }
+
+    private void onReply(final RunnerOrderedReplyDecoder message)
+    {
+        message.wrapReply(nested);
+        if (message.afterMessage() <= messages.last() && RunnerReplyDecoder.TEMPLATE_ID == RunnerMessages.templateOf(nested))
+        {
+            onReply(replyDecoder.wrapAndApplyHeader(nested, 0, header));
+        }
     }
 
     private void onReply(final RunnerReplyDecoder message)
@@ -283,13 +412,14 @@ final class GatewayCycle
         handler.onReply(isOther ? reply.empty(Reply.Code.OTHER_CONTENT, sequence) : reply.wrap(message));
     }
 
-    private void onStatus(final Connection from, final RunnerStatusDecoder message)
+    /** @param details null for a replica of version 0.3. */
+    private void onStatus(final Connection from, final RunnerStatusDecoder message, final RunnerSessionStatusDecoder details)
     {
         final boolean isPrimary = RoleCode.PRIMARY == message.role();
         final boolean isNewReplica = from.replica != message.replica();
         from.replica = message.replica();
         from.primary = isPrimary ? from.replica : from.primary;
-        from.isDuplicate = from != connections[0] && from.replica == connections[0].primary;
+        from.isDuplicate = from != connections.get(0) && from.replica == connections.get(0).primary;
         otherRole = isPrimary || RoleCode.NULL_VAL == message.role() ? otherRole : Role.of(message.role());
         final boolean isNewTerm = message.epoch() != epoch ? message.epoch() > epoch : message.term() > term;
         if (isPrimary && (isNewTerm || (message.epoch() == epoch && message.term() == term && message.txid() >= statusTxid)))
@@ -297,7 +427,11 @@ final class GatewayCycle
             epoch = message.epoch();
             term = message.term();
             statusTxid = message.txid();
+            statusReceived = message.received();
             statusNs = nowNs;
+            format = null == details ? 0 : details.format();
+            isAuthenticated = isOpened() ? isAuthenticated : format > ReplicatedState.FIRST_FORMAT;
+            routeQueries(from, isNewTerm);
             if (isOpened())
             {
                 checkSession(message, isNewTerm);
@@ -306,10 +440,15 @@ final class GatewayCycle
             {
                 tryToOpen(message);
             }
+
+            if (null != details && null == failure)
+            {
+                checkDetails(message, details);
+            }
         }
 
         // Replicas on this machine share one connection, and their addresses are of no use.
-        if ((isPrimary && isNewTerm) || (isNewReplica && from != connections[0]))
+        if ((isPrimary && isNewTerm) || (isNewReplica && from != connections.get(0)))
         {
             final String node = message.node();
             primaryNode = isPrimary && isNewTerm ? node : primaryNode;
@@ -319,13 +458,51 @@ final class GatewayCycle
         }
     }
 
+    /** Prefers shared memory, and otherwise stays with a connection for as long as the primary responds on it. */
+    private void routeQueries(final Connection from, final boolean isNewTerm)
+    {
+        from.primaryNs = nowNs;
+        if (isNewTerm || null == primaryConnection ||
+            (from != primaryConnection && (from == connections.get(0) || nowNs - primaryConnection.primaryNs >= PAUSE_NS)))
+        {
+            primaryConnection = from;
+            queries.sendTo(from.streams.connection.requests(), from.id);
+        }
+    }
+
+    private void checkDetails(final RunnerStatusDecoder primary, final RunnerSessionStatusDecoder details)
+    {
+        if (isOpened() && instance == primary.instance())
+        {
+            if (primary.epoch() > committedEpoch && details.lastMessage() < messages.last())
+            {
+                end(SessionFailures.lostMessages(config));
+            }
+
+            messages.onConfirmed(details.confirmedMessage());
+            finalMessage = SessionCode.OPEN == details.code() ? finalMessage : Math.min(finalMessage, details.lastMessage());
+            // Messages that follow a command which this session has not repeated stay for the next session.
+            final boolean hasMessages =
+                null != config.messageHandler && messages.last() < finalMessage && primary.received() == primary.lastSequence();
+            if (SessionCode.OPEN != details.code() && commands.answered() >= primary.received() && !hasMessages)
+            {
+                end(SessionFailures.of(config, details));
+            }
+        }
+        else if (!isOpened() && SessionCode.OPEN != details.code())
+        {
+            end(SessionFailures.of(config, details));
+        }
+    }
+
     private void tryToOpen(final RunnerStatusDecoder primary)
     {
         if (instance == primary.instance() && primary.session() > 0 && primary.received() >= 0)
         {
             session = primary.session();
             committedEpoch = primary.epoch();
-            commands.start(session, primary.received() + 1);
+            commands.start(session, primary.received() + 1, isAuthenticated);
+            connections.forEach((connection) -> connection.timer.reset()); // The next hello asks for the messages.
         }
         else if (primary.txid() >= openTxid && config.firstSequence > primary.lastSequence() + 1)
         {
@@ -379,7 +556,8 @@ final class GatewayCycle
         return (null == otherRole ? "no replica responds" : "only a replica in the role " + otherRole + " responds") +
             " on this machine" + (config.replicas.isEmpty() ? "" : " or at " + String.join(", ", config.replicas)) +
             ". Check the market's name. Start a Replica beside the market's owner. If that is on another machine, set " +
-            "Replica.Context.listen there and Gateway.Context.replicas here";
+            "Replica.Context.listen there and Gateway.Context.replicas here" +
+            (config.replicas.isEmpty() ? "" : ". If the cluster is encrypted, check the secret in Gateway.Context.link");
     }
 
     /** Ends the gateway, unless it has already ended. The next poll completes the commands that have no reply as UNKNOWN. */
@@ -388,10 +566,23 @@ final class GatewayCycle
         failure = null == failure ? reason : failure;
     }
 
-    /** Lets the replicas forget an anonymous gateway. If the frame is lost, they do so when their table is full. */
+    /** Polls for the outcome of {@link #sendClose}, and returns whether it is still to come. */
+    boolean isClosePending()
+    {
+        log.poll((sequence, txid, w) -> closeSequence = sequence == closeSequence ? Market.TRY_LATER : closeSequence);
+
+        return Market.TRY_LATER != closeSequence;
+    }
+
+    /** Ends the session. If the frame is lost, the session times out, is replaced, or is evicted from a full table. */
     void sendClose()
     {
-        if (isOpened() && 0 == name.length)
+        if (isOpened() && isAuthenticated)
+        {
+            closeSequence = messages.confirm(session, true);
+            log.flush();
+        }
+        else if (isOpened() && 0 == name.length)
         {
             log.append(out, new RunnerCloseEncoder().wrapAndApplyHeader(out, 0, headerEncoder).session(session).limit());
             log.flush();

@@ -5,24 +5,26 @@ import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.ReplyCode;
 import io.belay.sbe.runner.RunnerHelloDecoder;
+import io.belay.sbe.runner.RunnerMessageDecoder;
+import io.belay.sbe.runner.RunnerOrderedReplyEncoder;
+import io.belay.sbe.runner.RunnerQueryDecoder;
 import io.belay.sbe.runner.RunnerReplyEncoder;
+import io.belay.sbe.runner.RunnerSessionHelloDecoder;
+import io.belay.sbe.runner.RunnerSessionStatusEncoder;
 import io.belay.sbe.runner.RunnerStatusEncoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
-import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.concurrent.TimeUnit;
 
 /**
- * A replica's sessions with gateways. A session is only a position in the gateway's replicated replies, so the replica never
- * waits for a gateway and never drops a reply, and a gateway that does not read costs it nothing more. Not thread-safe.
+ * A replica's connections to gateways. Each is only a position in the gateway's replicated replies and messages, so the replica
+ * never waits for a gateway and drops nothing, and a gateway that does not read costs it nothing more. Not thread-safe.
  */
 final class GatewayServer implements AutoCloseable
 {
@@ -31,17 +33,16 @@ final class GatewayServer implements AutoCloseable
 
     private static final int HELLOS_MAX = 64;
     private static final int HELLO_LENGTH_MAX = 512;
-    private static final long SESSION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int QUERY_LENGTH_MAX = HELLO_LENGTH_MAX + Gateway.QUERY_LENGTH_MAX;
     /** Nothing is sent to a gateway that has not polled for this long. It continues with its next hello. */
     private static final long INACTIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
-    /** Replies are sent again if the gateway has received none for this long, as when its stream was replaced. */
-    private static final long RESEND_NS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private final ReplicatedState state;
     private final Host host;
     private final long instance;
-    private final SessionTable<Session> sessions = new SessionTable<>(SESSIONS_MAX, SESSION_TIMEOUT_NS);
+    private final QueryServer queries;
+    private final SessionTable<GatewayConnection> connections = new SessionTable<>(SESSIONS_MAX, GatewayConnection.TIMEOUT_NS);
     private final MessageHandler onLocal = (buffer, offset, length, source) -> onMessage(buffer, offset, length, source, true);
     private final MessageHandler onRemote = (buffer, offset, length, source) -> onMessage(buffer, offset, length, source, false);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -50,6 +51,13 @@ final class GatewayServer implements AutoCloseable
     private final RunnerStatusEncoder status = new RunnerStatusEncoder();
     private final RunnerReplyEncoder expired = new RunnerReplyEncoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private final RunnerSessionHelloDecoder sessionHello = new RunnerSessionHelloDecoder();
+    private final RunnerQueryDecoder query = new RunnerQueryDecoder();
+    private final RunnerMessageDecoder message = new RunnerMessageDecoder();
+    private final RunnerSessionStatusEncoder sessionStatus = new RunnerSessionStatusEncoder();
+    private final RunnerOrderedReplyEncoder orderedReply = new RunnerOrderedReplyEncoder();
+    private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
+    private final ExpandableArrayBuffer envelope = new ExpandableArrayBuffer();
     private Role announcedRole = Role.RECOVERING;
     private long announcedTerm;
     private long changeCount;
@@ -74,51 +82,17 @@ final class GatewayServer implements AutoCloseable
         byte[] nodeAddresses();
     }
 
-    private static final class Session extends ServerSession
-    {
-        private final String key;
-        private final long gatewayInstance;
-        private final int sourceId;
-        private final boolean isLocal;
-        /** The gateway in the replicated table, whichever of its runs has the session; null if it is unknown. */
-        private GatewayTable.Sender sender;
-        private long announcedSession;
-        private boolean wantsReplies;
-        private boolean isStatusPending;
-        private long answered;
-        private long sent;
-        /** Since when the gateway has not confirmed a reply although it was sent one. */
-        private long waitingSinceNs;
-        private long connectedNs;
-
-        Session(final OutboundStream replies, final String name, final long instance, final int sourceId, final boolean isLocal)
-        {
-            super(replies);
-            key = GatewayTable.key(name, instance);
-            gatewayInstance = instance;
-            this.sourceId = sourceId;
-            this.isLocal = isLocal;
-        }
-
-        @Override
-        protected boolean isExpired(final long nowNs, final boolean isTimedOut)
-        {
-            // Hellos do not keep the session, so that the next one replaces a stream that the driver has refused.
-            connectedNs = replies().isConnected() ? nowNs : connectedNs;
-
-            return nowNs - connectedNs >= SESSION_TIMEOUT_NS;
-        }
-    }
-
-    GatewayServer(final ReplicatedState state, final Host host, final long instance, final long startNs)
+    GatewayServer(
+        final ReplicatedState state, final Host host, final QueryServer queries, final long instance, final long startNs)
     {
         this.state = state;
+        this.queries = queries;
         this.host = host;
         this.instance = instance;
         sweptNs = startNs;
     }
 
-    /** Polls a stream of hellos, and returns the number received. */
+    /** Polls a stream of hellos and queries, and returns the number received. */
     int poll(final InboundStream hellos, final boolean isLocal, final long timeNs)
     {
         nowNs = timeNs;
@@ -129,57 +103,68 @@ final class GatewayServer implements AutoCloseable
     private boolean onMessage(
         final DirectBuffer buffer, final int offset, final int length, final int sourceId, final boolean isLocal)
     {
-        if (length > HELLO_LENGTH_MAX || Defect.NONE != MessageGuard.check(buffer, offset, length) ||
-            RunnerHelloDecoder.TEMPLATE_ID != Entry.templateId(buffer, offset))
+        final int template = RunnerMessages.templateOf(buffer, offset, length);
+        if (RunnerQueryDecoder.TEMPLATE_ID == template && length <= QUERY_LENGTH_MAX)
         {
-            return true;
+            final GatewayConnection connection = connections.find(query.wrapAndApplyHeader(buffer, offset, header).connection());
+            if (null != connection && connection.isFrom(sourceId, isLocal) && connection.hasSession() &&
+                connection.sender.isOpen())
+            {
+                queries.add(connection, buffer, offset, length);
+            }
         }
-
-        hello.wrapAndApplyHeader(buffer, offset, header);
-        final long answered = Math.max(0, hello.answered());
-        final boolean wantsReplies = Flag.T == hello.wantsReplies();
-        final Session known = sessions.find(hello.connection());
-        final Session session = null == known ? open(sourceId, isLocal) : known;
-        if (null != session && session.sourceId == sourceId && session.isLocal == isLocal)
+        else if (RunnerHelloDecoder.TEMPLATE_ID == template)
         {
-            if (answered != session.answered || session.sent <= answered)
-            {
-                session.waitingSinceNs = nowNs;
-            }
-            else if (nowNs - session.waitingSinceNs >= RESEND_NS)
-            {
-                session.waitingSinceNs = nowNs;
-                session.sent = answered;
-            }
-
-            session.onReceived(nowNs);
-            session.answered = answered;
-            session.wantsReplies = wantsReplies;
-            session.isStatusPending = true;
+            nested.wrap(buffer, offset, length);
+            onHello(false, sourceId, isLocal);
+        }
+        else if (RunnerSessionHelloDecoder.TEMPLATE_ID == template)
+        {
+            sessionHello.wrapAndApplyHeader(buffer, offset, header).wrapHello(nested);
+            onHello(true, sourceId, isLocal);
         }
 
         return true;
     }
 
-    private Session open(final int sourceId, final boolean isLocal)
+    private void onHello(final boolean isSessionHello, final int sourceId, final boolean isLocal)
     {
-        final long connection = hello.connection();
+        if (nested.capacity() > HELLO_LENGTH_MAX || RunnerHelloDecoder.TEMPLATE_ID != RunnerMessages.templateOf(nested))
+        {
+            return;
+        }
+
+        final GatewayConnection known = connections.find(hello.wrapAndApplyHeader(nested, 0, header).connection());
+        final GatewayConnection connection = null == known ? open(sourceId, isLocal) : known;
+        if (null != connection && connection.isFrom(sourceId, isLocal))
+        {
+            connection.wantsReplies = Flag.T == hello.wantsReplies();
+            connection.hasSentSessionHello |= isSessionHello;
+            connection.onHello(Math.max(0, hello.answered()),
+                isSessionHello ? sessionHello.lastMessage() : GatewayConnection.NO_MESSAGES, nowNs);
+        }
+    }
+
+    private GatewayConnection open(final int sourceId, final boolean isLocal)
+    {
+        final long id = hello.connection();
         final long gatewayInstance = hello.instance();
         final int streamId = hello.streamId();
         final String endpoint = hello.endpoint();
         final String name = hello.name();
 
-        return sessions.open(connection, endpoint, isLocal, nowNs, (valid) ->
+        return connections.open(id, endpoint, isLocal, nowNs, (valid) ->
         {
-            final Session session = new Session(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
-            session.sender = state.gateways.find(session.key);
-            session.connectedNs = nowNs;
+            final GatewayConnection connection =
+                new GatewayConnection(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
+            connection.sender = state.gateways.find(connection.key);
+            connection.connectedNs = nowNs;
 
-            return session;
+            return connection;
         });
     }
 
-    /** Sends the statuses that are due and, as the primary, the replies. Returns the number of replies. */
+    /** Sends the statuses that are due and, as the primary, the replies and messages. Returns the number of the latter two. */
     int respond(final Role role, final long timeNs)
     {
         nowNs = timeNs;
@@ -190,73 +175,130 @@ final class GatewayServer implements AutoCloseable
         announcedTerm = state.term;
         changeCount = state.gateways.changeCount();
         int count = 0;
-        for (int i = 0; i < sessions.size(); i++)
+        for (int i = 0; i < connections.size(); i++)
         {
-            final Session session = sessions.get(i);
-            session.sender = haveGatewaysChanged ? state.gateways.find(session.key) : session.sender;
-            session.isStatusPending |=
-                hasChanged || session.announcedSession != (null == session.sender ? 0 : session.sender.session);
-            count += nowNs - session.lastReceivedNs() < INACTIVE_NS ? respond(session, role) : 0;
+            final GatewayConnection connection = connections.get(i);
+            final Sender sender = haveGatewaysChanged ? state.gateways.find(connection.key) : connection.sender;
+            connection.sender = sender;
+            connection.isStatusPending |= hasChanged ||
+                connection.announcedSession != (null == sender ? 0 : sender.session.id()) ||
+                (null != sender && connection.announcedIgnoredTxid != sender.ignoredTxid && state.clock.isKnown());
+            count += nowNs - connection.lastReceivedNs() < INACTIVE_NS ? respond(connection, role) : 0;
         }
 
         if (nowNs - sweptNs >= SWEEP_NS)
         {
             sweptNs = nowNs;
-            sessions.expire(nowNs);
+            connections.expire(nowNs);
         }
 
         return count;
     }
 
-    private int respond(final Session session, final Role role)
+    private int respond(final GatewayConnection connection, final Role role)
     {
-        session.isStatusPending = session.isStatusPending && !sendStatus(session, role);
-        final GatewayTable.Sender sender = session.sender;
-        if (Role.PRIMARY != role || !session.wantsReplies || null == sender || sender.instance != session.gatewayInstance)
+        connection.isStatusPending = connection.isStatusPending && !sendStatus(connection, role);
+        if (Role.PRIMARY != role || !connection.wantsReplies || !connection.hasSession())
         {
             return 0;
         }
 
-        session.sent = Math.max(session.sent, Math.max(session.answered, sender.answered));
-        final long before = session.sent;
-        while (!session.isStatusPending && session.sent < sender.received && sendReply(session, session.sent + 1))
+        final Sender sender = connection.sender;
+        connection.sent = Math.max(connection.sent, Math.max(connection.answered, sender.answered));
+        if (sender.receivesMessages)
         {
-            session.sent++;
+            connection.sentMessage =
+                Math.max(connection.sentMessage, Math.max(connection.lastMessage, sender.messages.first() - 1));
         }
 
-        isBackPressured |= session.sent < sender.received;
+        for (int count = 0; ; count++)
+        {
+            final boolean isMessageNext = isMessageNext(connection);
+            if (isMessageNext ? GatewayConnection.NO_MESSAGES == connection.lastMessage : connection.sent >= sender.received)
+            {
+                return count;
+            }
 
-        return (int)(session.sent - before);
+            if (connection.isStatusPending || !(isMessageNext ? sendMessage(connection) : sendReply(connection)))
+            {
+                isBackPressured = true;
+                return count;
+            }
+        }
     }
 
-    private boolean sendReply(final Session session, final long sequence)
+    private boolean isMessageNext(final GatewayConnection connection)
     {
-        final RecordQueue replies = session.sender.replies;
+        final RecordQueue messages = connection.sender.messages;
+
+        return connection.sender.receivesMessages && connection.sentMessage < messages.last() && connection.sent >=
+            message.wrapAndApplyHeader(messages.buffer(), messages.offset(connection.sentMessage + 1), header).afterSequence();
+    }
+
+    private static boolean sendMessage(final GatewayConnection connection)
+    {
+        final RecordQueue messages = connection.sender.messages;
+        final long number = connection.sentMessage + 1;
+        final boolean isSent = connection.replies().offer(messages.buffer(), messages.offset(number), messages.length(number));
+        connection.sentMessage += isSent ? 1 : 0;
+
+        return isSent;
+    }
+
+    private boolean sendReply(final GatewayConnection connection)
+    {
+        final RecordQueue replies = connection.sender.replies;
+        final long sequence = connection.sent + 1;
         if (sequence >= replies.first())
         {
-            return session.replies().offer(replies.buffer(), replies.offset(sequence), replies.length(sequence));
+            nested.wrap(replies.buffer(), replies.offset(sequence), replies.length(sequence));
+        }
+        else
+        {
+            nested.wrap(out, 0, expired.wrapAndApplyHeader(out, 0, headerEncoder).sequence(sequence).epoch(0).txid(0)
+                .commandCrc(0).code(ReplyCode.REPLY_EXPIRED).putBytes(out, 0, 0).limit());
         }
 
-        final int length = expired.wrapAndApplyHeader(out, 0, headerEncoder).sequence(sequence).epoch(0).txid(0).commandCrc(0)
-            .code(ReplyCode.REPLY_EXPIRED).putBytes(out, 0, 0).limit();
+        if (connection.sentMessage > connection.lastMessage)
+        {
+            nested.wrap(envelope, 0, orderedReply.wrapAndApplyHeader(envelope, 0, headerEncoder)
+                .afterMessage(connection.sentMessage).putReply(nested, 0, nested.capacity()).limit());
+        }
 
-        return session.replies().offer(out, 0, length);
+        final boolean isSent = connection.replies().offer(nested, 0, nested.capacity());
+        connection.sent += isSent ? 1 : 0;
+
+        return isSent;
     }
 
-    private boolean sendStatus(final Session session, final Role role)
+    private boolean sendStatus(final GatewayConnection connection, final Role role)
     {
-        final GatewayTable.Sender sender = session.sender;
+        final Sender sender = connection.sender;
         final boolean isKnown = null != sender;
+        // A gateway of version 0.3 ends only if the primary no longer knows its session.
+        final boolean isOldGateway = !connection.hasSentSessionHello;
+        final boolean hasInstance =
+            connection.hasSession() && (sender.isOpen() || !isOldGateway || connection.answered < sender.received);
         final byte[] node = host.nodeName();
         final byte[] addresses = host.nodeAddresses();
-        session.announcedSession = isKnown ? sender.session : 0;
-        status.wrapAndApplyHeader(out, 0,
-            headerEncoder).replica(instance).epoch(state.termEpoch).term(state.term).txid(state.txid)
-            .instance(isKnown ? sender.instance : 0).session(session.announcedSession).received(isKnown ? sender.received : 0)
-            .lastSequence(isKnown ? sender.replies.last() : 0).role(role.code())
+        connection.announcedSession = isKnown ? sender.session.id() : 0;
+        connection.announcedIgnoredTxid = isKnown ? sender.ignoredTxid : 0;
+        status.wrapAndApplyHeader(out, 0, headerEncoder).replica(instance).epoch(state.termEpoch).term(state.term)
+            .txid(state.txid).instance(hasInstance ? sender.instance : 0).session(connection.announcedSession)
+            .received(isKnown ? sender.received : 0).lastSequence(isKnown ? sender.replies.last() : 0).role(role.code())
             .putNode(node, 0, node.length).putAddresses(addresses, 0, addresses.length);
+        if (isOldGateway)
+        {
+            return connection.replies().offer(out, 0, status.limit());
+        }
 
-        return session.replies().offer(out, 0, status.limit());
+        sessionStatus.wrapAndApplyHeader(envelope, 0, headerEncoder).confirmedMessage(isKnown ? sender.messages.first() - 1 : 0)
+            .lastMessage(isKnown ? sender.messages.last() : 0)
+            .format(connection.hasSession() && !sender.isAuthenticated ? ReplicatedState.FIRST_FORMAT : state.format)
+            .code(connection.hasSession() ? sender.code : state.gateways.refusalOf(connection.gatewayInstance))
+            .putStatus(out, 0, status.limit());
+
+        return connection.replies().offer(envelope, 0, sessionStatus.limit());
     }
 
     /** Returns whether replies remain for a gateway that is reading. No wake-up signal comes when its stream has space. */
@@ -265,10 +307,10 @@ final class GatewayServer implements AutoCloseable
         return isBackPressured;
     }
 
-    /** Closes all sessions. The server can be used again afterwards. */
+    /** Closes all connections. The server can be used again afterwards. */
     @Override
     public void close()
     {
-        sessions.close();
+        connections.close();
     }
 }

@@ -1,67 +1,47 @@
 package io.belay.runner;
 
 import io.belay.sbe.runner.RunnerReplyEncoder;
+import io.belay.sbe.runner.SessionCode;
 import io.belay.wire.Entry;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** The replicated state of the gateways: their sessions, their last commands, and the replies that they may ask for again. */
+/** The replicated state of the gateways: their sessions, and the replies and messages that they may ask for again. */
 final class GatewayTable
 {
     /** The maximum number of commands of one sender that have no reply. */
     static final int WINDOW = 1024;
     static final int NAMED_MAX = 4096;
     static final int ANONYMOUS_MAX = 1024;
-    /** A gateway with a name may restart, so replies that it has received are kept too, up to these limits. */
+    /** A gateway with a name may restart, so replies and messages that it has received are kept too, up to these limits. */
     static final int REPLIES_MAX = 2 * WINDOW;
     static final int REPLY_BYTES_MAX = 1 << 20;
     /** The length of a RunnerReply without its bytes. */
     static final int REPLY_HEADER_LENGTH =
         Entry.HEADER_LENGTH + RunnerReplyEncoder.BLOCK_LENGTH + RunnerReplyEncoder.bytesHeaderLength();
+    /** The limits for unconfirmed messages: of one gateway, of all together, and of one gateway once that total is reached. */
+    static final int BACKLOG_BYTES_MAX = 8 << 20;
+    static final int TOTAL_BACKLOG_BYTES_MAX = 64 << 20;
+    static final int BACKLOG_BYTES_MIN = 128 << 10;
 
-    private final Map<String, Sender> byKey = new LinkedHashMap<>();
+    private final List<Sender> all = new ArrayList<>();
+    private final Map<String, Sender> byKey = new HashMap<>();
     private final Long2ObjectHashMap<Sender> bySession = new Long2ObjectHashMap<>();
+    /** Not replicated: why the latest requests for a session were refused, by the gateways' instances. */
+    private final Long2ObjectHashMap<SessionCode> refusals = new Long2ObjectHashMap<>();
     /** The newest session of any gateway that was removed. An older RunnerOpen could be a delayed duplicate of its own. */
     private long removedSession;
+    private long backlogBytes;
     private long changeCount;
-
-    /** One gateway. */
-    static final class Sender
-    {
-        /** Empty for an anonymous gateway. */
-        final String name;
-        /** RunnerReply messages, numbered by sequence. The last one is that of the last command that was applied. */
-        final RecordQueue replies = new RecordQueue();
-        long instance;
-        long session;
-        /** The last sequence of this session in the log. It is below the last reply while a restarted gateway retries. */
-        long received;
-        long answered;
-        long usedTxid;
-
-        Sender(final String name)
-        {
-            this.name = name;
-        }
-
-        /** Records that the next command of the session is in the log, and discards the replies that are no longer needed. */
-        void onCommand(final long sequence, final long claimedAnswered, final long txid)
-        {
-            received = sequence;
-            answered = Math.max(Math.max(answered, sequence - WINDOW), Math.min(claimedAnswered, sequence - 1));
-            usedTxid = txid;
-            while (replies.first() <= answered &&
-                (name.isEmpty() || replies.size() >= REPLIES_MAX || replies.bytes() > REPLY_BYTES_MAX))
-            {
-                replies.removeUpTo(replies.first());
-            }
-        }
-    }
 
     /** Returns the key of a gateway. No name can equal that of an anonymous one. */
     static String key(final String name, final long instance)
@@ -74,6 +54,7 @@ final class GatewayTable
         return byKey.get(key);
     }
 
+    /** Returns the gateway whose newest session has this id, even if that is closed, or null. */
     Sender findSession(final long session)
     {
         return bySession.get(session);
@@ -81,119 +62,159 @@ final class GatewayTable
 
     int size()
     {
-        return byKey.size();
+        return all.size();
     }
 
-    /** Returns a number that changes whenever a session begins or ends. It is not replicated. */
+    Sender get(final int index)
+    {
+        return all.get(index);
+    }
+
+    /** Returns a number that changes whenever a session begins or a gateway is removed. It is not replicated. */
     long changeCount()
     {
         return changeCount;
     }
 
-    /** Begins a session and ends the gateway's previous one, unless the request is outdated or names an unknown sequence. */
-    void open(final String name, final long instance, final long seenTxid, final long firstSequence, final long txid)
+    /** Returns whether a request for a session is a duplicate, or was sent before a later session began. */
+    boolean isOutdated(final Sender known, final long instance, final long seenTxid)
     {
-        final Sender known = byKey.get(key(name, instance));
-        final long last = null == known ? 0 : known.replies.last();
-        if (seenTxid < (null == known ? removedSession : known.session) || firstSequence < 0 || firstSequence > last + 1 ||
-            (null != known && known.instance == instance))
+        return seenTxid < (null == known ? removedSession : known.session.id()) || (null != known && known.instance == instance);
+    }
+
+    void refuse(final long instance, final SessionCode code)
+    {
+        if (refusals.size() >= ANONYMOUS_MAX)
         {
-            return;
+            refusals.clear(); // A gateway repeats its request until it has a result.
         }
 
-        if (null == known)
+        refusals.put(instance, code);
+    }
+
+    SessionCode refusalOf(final long instance)
+    {
+        return refusals.getOrDefault(instance, SessionCode.OPEN);
+    }
+
+    /** Gives a new or known gateway its next session. */
+    void open(final Sender sender, final long instance, final Session session)
+    {
+        if (null == sender.session)
         {
-            makeRoom(name.isEmpty());
+            all.add(sender);
         }
         else
         {
-            bySession.remove(known.session);
+            bySession.remove(sender.session.id());
         }
 
-        final Sender sender = null == known ? new Sender(name) : known;
         sender.instance = instance;
-        sender.session = txid;
-        sender.received = 0 == firstSequence ? last : firstSequence - 1;
-        sender.answered = sender.received;
-        sender.usedTxid = txid;
-        add(sender);
+        sender.session = session;
+        sender.code = SessionCode.OPEN;
+        sender.onUsed(session.id());
+        refusals.remove(instance);
+        index(sender);
     }
 
-    private void add(final Sender sender)
+    private void index(final Sender sender)
     {
         byKey.put(key(sender.name, sender.instance), sender);
-        bySession.put(sender.session, sender);
+        bySession.put(sender.session.id(), sender);
         changeCount++;
     }
 
-    /** Removes the least recently used gateway of one kind if there are too many of that kind. */
-    private void makeRoom(final boolean isAnonymous)
+    boolean isFull(final boolean isAnonymous)
     {
-        int count = 0;
-        Sender oldest = null;
-        for (final Sender sender : byKey.values())
-        {
-            if (sender.name.isEmpty() == isAnonymous)
-            {
-                count++;
-                oldest = null == oldest || sender.usedTxid < oldest.usedTxid ? sender : oldest;
-            }
-        }
-
-        if (count >= (isAnonymous ? ANONYMOUS_MAX : NAMED_MAX))
-        {
-            remove(oldest);
-        }
+        return size() >= ANONYMOUS_MAX && ofKind(isAnonymous).count() >= (isAnonymous ? ANONYMOUS_MAX : NAMED_MAX);
     }
 
-    /** Removes an anonymous gateway. One with a name is kept, because it may come back. */
-    void close(final long session)
+    /**
+     * Returns the gateway to remove for a new one, or null. An open session with a timeout is known to be alive. A name stays
+     * with its secret, which could otherwise lose it to one that fills the table.
+     */
+    Sender findEvictable(final boolean isAnonymous, final int secretHash)
     {
-        final Sender sender = bySession.get(session);
-        if (null != sender && sender.name.isEmpty())
-        {
-            remove(sender);
-        }
+        return ofKind(isAnonymous).filter((sender) -> !sender.isOpen() || 0 == sender.timeoutMs)
+            .filter((sender) -> isAnonymous || !sender.isNameReserved || sender.secretHash == secretHash)
+            .min(Comparator.comparing(Sender::isOpen).thenComparing((sender) -> sender.messages.size() > 0)
+                .thenComparingLong((sender) -> sender.usedTxid))
+            .orElse(null);
     }
 
-    private void remove(final Sender sender)
+    private Stream<Sender> ofKind(final boolean isAnonymous)
     {
+        return all.stream().filter((sender) -> sender.name.isEmpty() == isAnonymous);
+    }
+
+    void remove(final Sender sender)
+    {
+        all.remove(sender);
         byKey.remove(key(sender.name, sender.instance));
-        bySession.remove(sender.session);
-        removedSession = Math.max(removedSession, sender.session);
+        bySession.remove(sender.session.id());
+        removedSession = Math.max(removedSession, sender.session.id());
+        backlogBytes -= sender.messages.bytes();
         changeCount++;
     }
 
-    void write(final DataOutput out) throws IOException
+    /** Adds a record to a gateway's messages and returns its offset, or returns -1 if the backlog is full. */
+    int reserveMessage(final Sender sender, final int length)
+    {
+        final long bytes = sender.messages.bytes() + length;
+        if (bytes > BACKLOG_BYTES_MAX || (bytes > BACKLOG_BYTES_MIN && isTotalReached(sender)))
+        {
+            return -1;
+        }
+
+        backlogBytes += length;
+
+        return sender.messages.reserve(length);
+    }
+
+    /** The backlogs of gateways that are gone do not count against an open session. */
+    private boolean isTotalReached(final Sender receiver)
+    {
+        long bytes = backlogBytes;
+        for (int i = 0; i < size() && bytes >= TOTAL_BACKLOG_BYTES_MAX && receiver.isOpen(); i++)
+        {
+            bytes -= get(i).isOpen() ? 0 : get(i).messages.bytes();
+        }
+
+        return bytes >= TOTAL_BACKLOG_BYTES_MAX;
+    }
+
+    /** Sets the first message that a gateway needs. It must still be kept, or be the next one. */
+    void continueMessagesAt(final Sender sender, final long number)
+    {
+        final RecordQueue messages = sender.messages;
+        backlogBytes -= messages.bytes();
+        messages.moveFirstTo(number);
+        backlogBytes += messages.bytes();
+        messages.discardUpTo(number - 1 - (sender.name.isEmpty() ? 0 : REPLIES_MAX));
+        messages.limitKept(REPLY_BYTES_MAX);
+        messages.shrinkAbove(2L * REPLY_BYTES_MAX);
+    }
+
+    void write(final DataOutput out, final boolean isUpgraded) throws IOException
     {
         out.writeLong(removedSession);
         out.writeInt(size());
-        for (final Sender sender : byKey.values())
+        for (final Sender sender : all)
         {
-            out.writeUTF(sender.name);
-            out.writeLong(sender.instance);
-            out.writeLong(sender.session);
-            out.writeLong(sender.usedTxid);
-            sender.replies.write(out);
-            out.writeLong(sender.received);
-            out.writeLong(sender.answered);
+            sender.write(out, isUpgraded);
         }
     }
 
-    void read(final DataInput in) throws IOException
+    void read(final DataInput in, final boolean isUpgraded) throws IOException
     {
         removedSession = in.readLong();
-        for (long left = SnapshotFormat.inRange(in.readInt(), 0, NAMED_MAX + ANONYMOUS_MAX,
-            "count of gateways"); left > 0; left--)
+        final long count = SnapshotFormat.inRange(in.readInt(), 0, NAMED_MAX + ANONYMOUS_MAX, "count of gateways");
+        while (size() < count)
         {
-            final Sender sender = new Sender(in.readUTF());
-            sender.instance = in.readLong();
-            sender.session = in.readLong();
-            sender.usedTxid = in.readLong();
-            sender.replies.read(in, REPLY_HEADER_LENGTH + Reply.LENGTH_MAX);
-            sender.received = SnapshotFormat.inRange(in.readLong(), 0, sender.replies.last(), "last sequence of a session");
-            sender.answered = SnapshotFormat.inRange(in.readLong(), 0, sender.received, "last answered sequence");
-            add(sender);
+            final Sender sender = Sender.read(in, isUpgraded);
+            backlogBytes += sender.messages.bytes();
+            all.add(sender);
+            index(sender);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.belay.wire.MarketId;
 
 import java.util.concurrent.TimeUnit;
 
+import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 /**
@@ -35,6 +36,8 @@ final class OutputWriter implements AutoCloseable
     private final OutcomeHandler onOutcome = this::onOutcome;
     /** The last output that an earlier primary can have published. */
     private final long lastInherited;
+    /** Whether the previous primary had another output market, which keeps the earlier outputs. */
+    private final boolean isNewMarket;
     private boolean hasConnected;
     private boolean needsRestart;
     private Market market;
@@ -50,20 +53,25 @@ final class OutputWriter implements AutoCloseable
     private long progressNs;
     private String lastError = "";
     private String problem = "";
+    private String loss = "";
+    /** A loss that the current connection has shown. A deposed owner can show one too, but it stores nothing. */
+    private String suspectedLoss = "";
 
     OutputWriter(
-        final RecordQueue outputs,
+        final ReplicatedState state,
         final MarketConnection connection,
         final String marketName,
         final System.Logger logger,
         final long nowNs)
     {
-        this.outputs = outputs;
+        outputs = state.outputs;
         this.connection = connection;
         this.marketName = marketName;
         this.logger = logger;
         lastInherited = outputs.last();
         stored = outputs.first() - 1;
+        isNewMarket = 0 != state.outputMarketId && MarketId.of(marketName) != state.outputMarketId;
+        outputs.discardUpTo(isNewMarket ? stored : 0);
         resumeNs = nowNs;
         progressNs = nowNs;
     }
@@ -96,10 +104,16 @@ final class OutputWriter implements AutoCloseable
         return null != market && sent > stored && sent < outputs.last() && problem.isEmpty();
     }
 
-    /** Returns why outputs have not been stored for some seconds, or an empty string. */
+    /** Returns whether the market is known to have all outputs that the log records as stored. */
+    boolean hasCheckedMarket()
+    {
+        return hasConnected && stored >= outputs.first() - 1;
+    }
+
+    /** Returns why outputs have not been stored for some seconds, or that some are lost, or an empty string. */
     String problem()
     {
-        return problem;
+        return problem.isEmpty() ? loss : problem;
     }
 
     void doWork(final long nowNs)
@@ -163,10 +177,10 @@ final class OutputWriter implements AutoCloseable
             return false;
         }
 
-        if (!hasConnected && firstUnused <= stored)
+        suspectedLoss = "";
+        if (firstUnused <= stored || stored < outputs.oldestKept() - 1)
         {
-            logger.log(WARNING, "has found that market '" + marketName + "' lacks outputs " + firstUnused + " to " + stored +
-                ", which were stored earlier: their loss was accepted, or the output market is new. It continues after them");
+            rewind();
         }
 
         hasConnected = true;
@@ -181,9 +195,31 @@ final class OutputWriter implements AutoCloseable
         return true;
     }
 
+    /** Goes back to the first output that the market lacks. If a deposed owner has misled it, the retries are deduplicated. */
+    private void rewind()
+    {
+        final long firstKept = outputs.oldestKept();
+        if (firstUnused < firstKept && !isNewMarket)
+        {
+            suspectedLoss = "cannot publish outputs " + firstUnused + " to " + (firstKept - 1) + " again, which market '" +
+                marketName + "' has lost, and continues after them. See the runbook state-machine.md";
+            loss = hasConnected ? loss : suspectedLoss;
+        }
+
+        final long first = Math.max(firstUnused, firstKept);
+        if (first <= stored)
+        {
+            logger.log(INFO, "publishes outputs " + first + " to " + stored + " again, because market '" + marketName +
+                "' lacks them");
+        }
+
+        stored = first - 1;
+    }
+
     private void send()
     {
-        while (sent < outputs.last() && !isRetrying)
+        hasFailed = sent < outputs.oldestKept() - 1;
+        while (sent < outputs.last() && !isRetrying && !hasFailed)
         {
             final long next = sent + 1;
             final boolean isPipelined = hasFencedOthers && next == market.nextSequence();
@@ -229,6 +265,8 @@ final class OutputWriter implements AutoCloseable
         stored = sequence;
         isRetrying = false;
         hasFencedOthers |= outcome.isDurable() && !outcome.isRepeated();
+        loss = suspectedLoss.isEmpty() || outcome.isRepeated() || !outcome.isDurable() ? loss : suspectedLoss;
+        suspectedLoss = "";
     }
 
     @Override

@@ -53,9 +53,12 @@ final class OwnerTasks implements AutoCloseable
 
     /** @param isRemote whether the other node's address for remote clients is known. */
     CompletableFuture<Void> storeSnapshot(
-        final SnapshotScheduler.Summary summary, final SnapshotScheduler.Content content, final boolean isRemote)
-        throws IOException
+        final SnapshotScheduler.Summary summary,
+        final SnapshotScheduler.Content content,
+        final CompletableFuture<Void> confirmation,
+        final boolean isRemote) throws IOException
     {
+        deleteLeftovers();
         final Path file = Files.createTempFile(config.temporaryDirectory, FILE_PREFIX + ProcessHandle.current().pid() + "-",
             null);
         boolean isWritten = false;
@@ -77,7 +80,8 @@ final class OwnerTasks implements AutoCloseable
             }
         }
 
-        return CompletableFuture.runAsync(() -> upload(summary, file, isRemote), executor);
+        return confirmation.thenRunAsync(() -> upload(summary, file, isRemote), executor)
+            .whenComplete((nothing, failure) -> IoUtil.delete(file.toFile(), true));
     }
 
     private void upload(final SnapshotScheduler.Summary summary, final Path file, final boolean isRemote)
@@ -93,11 +97,6 @@ final class OwnerTasks implements AutoCloseable
             }
 
             announce(market, summary);
-        }
-        finally
-        {
-            IoUtil.delete(file.toFile(), true);
-            deleteLeftovers();
         }
     }
 
@@ -129,7 +128,7 @@ final class OwnerTasks implements AutoCloseable
         }
     }
 
-    /** Has the market handed over to the replica's node. Does nothing unless an append shows that both nodes are healthy. */
+    /** Has the market, and so its output market, handed over. Does nothing unless an append shows that both nodes are healthy. */
     CompletableFuture<Void> takeOver(final boolean isRemote, final System.Logger logger)
     {
         return CompletableFuture.runAsync(() ->

@@ -6,9 +6,9 @@ import io.belay.support.api.PublicApi;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The bytes of a {@link Command} or a {@link Reply}. */
+/** The bytes of a {@link Command}, a {@link Reply}, a {@link Message} or a query. */
 @PublicApi
-public abstract sealed class Payload permits Command, Reply
+public abstract sealed class Payload permits Command, Message, Reply
 {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[0]);
 

@@ -16,12 +16,30 @@ final class RecordQueue
     private final UnsafeBuffer data = new UnsafeBuffer(new byte[64]);
     /** Where each record ends, by its number modulo the array's length. Positions count all bytes that were ever added. */
     private long[] ends = new long[4];
+    private boolean keepsRemoved;
+    private long oldest = 1;
     private long first = 1;
     private long last;
     /** The position of the first byte of {@link #data}. */
     private long base;
+    /** The position of the oldest record that is kept. */
     private long head;
     private long tail;
+
+    /** Returns a queue whose removed records stay readable until they are {@linkplain #discardUpTo discarded}. */
+    static RecordQueue keepingRemoved()
+    {
+        final RecordQueue queue = new RecordQueue();
+        queue.keepsRemoved = true;
+
+        return queue;
+    }
+
+    /** Like {@link #first}, including the removed records that are kept. */
+    long oldestKept()
+    {
+        return oldest;
+    }
 
     /** Returns the number of the oldest record, or of the next one if the queue is empty. */
     long first()
@@ -42,7 +60,12 @@ final class RecordQueue
 
     long bytes()
     {
-        return tail - head;
+        return tail - startOf(first);
+    }
+
+    private long startOf(final long number)
+    {
+        return number == oldest ? head : ends[slot(number - 1)];
     }
 
     /** Returns the buffer that contains all records. Their offsets are valid until the next record is added. */
@@ -53,9 +76,9 @@ final class RecordQueue
 
     int offset(final long number)
     {
-        assert first <= number && number <= last : "record " + number + " is not between " + first + " and " + last;
+        assert oldest <= number && number <= last : "record " + number + " is not between " + oldest + " and " + last;
 
-        return (int)((number == first ? head : ends[slot(number - 1)]) - base);
+        return (int)(startOf(number) - base);
     }
 
     int length(final long number)
@@ -72,10 +95,10 @@ final class RecordQueue
     /** Adds a record, and returns the offset in {@link #writableBuffer} at which the caller must write it. */
     int reserve(final int length)
     {
-        if (size() == ends.length)
+        if (last - oldest + 1 == ends.length)
         {
             final long[] larger = new long[2 * ends.length];
-            for (long number = first; number <= last; number++)
+            for (long number = oldest; number <= last; number++)
             {
                 larger[(int)number & (larger.length - 1)] = ends[slot(number)];
             }
@@ -104,21 +127,61 @@ final class RecordQueue
     private void makeRoom(final int length)
     {
         final byte[] old = data.byteArray();
-        final long needed = 2 * (bytes() + length);
-        final byte[] target = needed <= old.length ? old : new byte[Math.toIntExact(Math.max(needed, 2L * old.length))];
-        System.arraycopy(old, (int)(head - base), target, 0, (int)bytes());
+        final long needed = 2 * (tail - head + length);
+        moveTo(needed <= old.length ? old : new byte[Math.toIntExact(Math.max(needed, 2L * old.length))]);
+    }
+
+    private void moveTo(final byte[] target)
+    {
+        System.arraycopy(data.byteArray(), (int)(head - base), target, 0, (int)(tail - head));
         data.wrap(target);
         base = head;
+    }
+
+    /** Reduces a larger buffer to a capacity, if that leaves most of it free. */
+    void shrinkAbove(final long capacity)
+    {
+        if (data.capacity() > capacity && tail - head < capacity / 4)
+        {
+            moveTo(new byte[(int)capacity]);
+        }
     }
 
     /** Removes the records up to and including a number, as far as they exist. */
     void removeUpTo(final long number)
     {
-        final long end = Math.min(number, last);
-        if (end >= first)
+        first = Math.max(first, Math.min(number, last) + 1);
+        if (!keepsRemoved)
+        {
+            discardUpTo(number);
+        }
+    }
+
+    /** Removes records, or puts kept ones back. */
+    void moveFirstTo(final long number)
+    {
+        assert oldest <= number && number <= last + 1 : "record " + number + " is not between " + oldest + " and " + (last + 1);
+        first = number;
+    }
+
+    /** Frees the space of the records up to and including a number, as far as they have been removed. */
+    void discardUpTo(final long number)
+    {
+        final long end = Math.min(number, first - 1);
+        if (end >= oldest)
         {
             head = ends[slot(end)];
-            first = end + 1;
+            oldest = end + 1;
+        }
+    }
+
+    /** Discards the oldest removed records, until the others and their index take at most a number of bytes. */
+    void limitKept(final long bytesMax)
+    {
+        final long end = startOf(first);
+        while (end - head + (first - oldest) * Long.BYTES > bytesMax)
+        {
+            discardUpTo(oldest);
         }
     }
 
@@ -126,6 +189,7 @@ final class RecordQueue
     void restartAt(final long number)
     {
         head = tail;
+        oldest = number;
         first = number;
         last = number - 1;
     }
@@ -133,6 +197,7 @@ final class RecordQueue
     /** Numbers the records from 1 again. */
     void renumber()
     {
+        discardUpTo(last);
         final long[] moved = new long[ends.length];
         for (long number = first; number <= last; number++)
         {
@@ -141,6 +206,7 @@ final class RecordQueue
 
         ends = moved;
         last = size();
+        oldest = 1;
         first = 1;
     }
 
@@ -151,9 +217,20 @@ final class RecordQueue
 
     void write(final DataOutput out) throws IOException
     {
+        writeFrom(first, out);
+    }
+
+    void writeWithKept(final DataOutput out) throws IOException
+    {
+        writeFrom(oldest, out);
         out.writeLong(first);
-        out.writeInt(size());
-        for (long number = first; number <= last; number++)
+    }
+
+    private void writeFrom(final long start, final DataOutput out) throws IOException
+    {
+        out.writeLong(start);
+        out.writeInt((int)(last - start + 1));
+        for (long number = start; number <= last; number++)
         {
             out.writeInt(length(number));
             out.write(data.byteArray(), offset(number), length(number));
@@ -169,5 +246,11 @@ final class RecordQueue
             final int offset = reserve(length);
             in.readFully(data.byteArray(), offset, length);
         }
+    }
+
+    void readWithKept(final DataInput in, final int lengthMax) throws IOException
+    {
+        read(in, lengthMax);
+        first = SnapshotFormat.inRange(in.readLong(), oldest, last + 1, "number of the first record");
     }
 }

@@ -14,8 +14,10 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Applies frames to one instance of a state machine, and records their effects for a {@link DeterminismCheck}. */
+/** Applies frames to one instance of a state machine, and records their effects for tests and tools. */
 final class RecordedReplay implements AutoCloseable
 {
     private static final int QUOTE_LENGTH_MAX = 60;
@@ -27,6 +29,11 @@ final class RecordedReplay implements AutoCloseable
     private final List<String> steps = new ArrayList<>();
     private final List<String> replies = new ArrayList<>();
     private final List<String> outputs = new ArrayList<>();
+    private final List<String> messages = new ArrayList<>();
+    /** Describes each step of the last frame, and its effects. */
+    private final List<String> lines = new ArrayList<>();
+    private boolean computesHashes = true;
+    private boolean describesReplies = true;
     private long hash;
 
     /**
@@ -34,7 +41,8 @@ final class RecordedReplay implements AutoCloseable
      *
      * @param steps describes the commands and timers that the frame has passed to the state machine.
      */
-    record Effects(long txid, List<String> steps, List<String> replies, List<String> outputs, long digest, long hash)
+    record Effects(
+        long txid, List<String> steps, List<String> replies, List<String> outputs, List<String> messages, long digest, long hash)
     {
         /** Describes how another instance differs, or returns an empty string. */
         String differenceFrom(final Effects other)
@@ -47,6 +55,11 @@ final class RecordedReplay implements AutoCloseable
             if (!outputs.equals(other.outputs))
             {
                 return difference("outputs", outputs, other.outputs);
+            }
+
+            if (!messages.equals(other.messages))
+            {
+                return difference("messages", messages, other.messages);
             }
 
             if (digest != other.digest)
@@ -74,6 +87,26 @@ final class RecordedReplay implements AutoCloseable
         {
         });
         hash = applier.stateHash();
+        applier.trace((line) ->
+        {
+            lines.add("  " + line);
+            if (line.startsWith("message"))
+            {
+                messages.add(line);
+            }
+        });
+    }
+
+    /** Stops computing the state hash after each step, which can take long. */
+    void describeOnly(final boolean withReplies)
+    {
+        computesHashes = false;
+        describesReplies = withReplies;
+    }
+
+    List<String> lines()
+    {
+        return lines;
     }
 
     StateMachine machine()
@@ -93,13 +126,20 @@ final class RecordedReplay implements AutoCloseable
 
     Effects apply(final CommittedFrame frame)
     {
-        steps.clear();
-        replies.clear();
-        outputs.clear();
-        applier.apply(frame);
-        hash = steps.isEmpty() ? hash : applier.stateHash();
+        return record((target) -> target.apply(frame));
+    }
 
-        return new Effects(state.txid, List.copyOf(steps), List.copyOf(replies), List.copyOf(outputs), state.digest, hash);
+    /** @param action applies one frame. */
+    Effects record(final Consumer<FrameApplier> action)
+    {
+        Stream.of(steps, replies, outputs, messages, lines).forEach(List::clear);
+        action.accept(applier);
+        state.outputs.limitKept(0);
+        hash = steps.isEmpty() || !computesHashes ? hash : applier.stateHash();
+
+        return new Effects(
+            state.txid, List.copyOf(steps), List.copyOf(replies), List.copyOf(outputs), List.copyOf(messages), state.digest,
+                hash);
     }
 
     InputStream snapshot() throws IOException
@@ -174,7 +214,15 @@ final class RecordedReplay implements AutoCloseable
         {
             steps.add("the command " + quote(bytesOf(command.buffer(), 0, Math.min(command.length(), QUOTE_LENGTH_MAX + 1)), 0));
             final long lastOutput = state.outputs.last();
+            lines.add("command " + command.sequence() + " from " + LogText.of(command.session()) + ": " +
+                LogText.of(command.buffer(), 0, command.length()));
             machine.onCommand(command, step);
+            if (describesReplies)
+            {
+                lines.add("  reply: " +
+                    (step.replyLength() > Reply.LENGTH_MAX ? "too long" : LogText.of(step.replyBuffer(), 0, step.replyLength())));
+            }
+
             replies.add(step.replyLength() > Reply.LENGTH_MAX ? "too long" : bytesOf(step.replyBuffer(), 0, step.replyLength()));
             noteOutputsAfter(lastOutput);
         }
@@ -182,9 +230,27 @@ final class RecordedReplay implements AutoCloseable
         @Override
         public void onTimer(final long id, final Step step)
         {
-            steps.add("timer " + id);
+            run("timer " + id, () -> machine.onTimer(id, step));
+        }
+
+        @Override
+        public void onSessionOpen(final Session session, final Step step)
+        {
+            run("open " + LogText.of(session), () -> machine.onSessionOpen(session, step));
+        }
+
+        @Override
+        public void onSessionClose(final Session session, final CloseReason reason, final Step step)
+        {
+            run("close " + LogText.of(session) + ": " + reason, () -> machine.onSessionClose(session, reason, step));
+        }
+
+        private void run(final String description, final Runnable call)
+        {
+            steps.add(description);
+            lines.add(description);
             final long lastOutput = state.outputs.last();
-            machine.onTimer(id, step);
+            call.run();
             noteOutputsAfter(lastOutput);
         }
 
@@ -193,6 +259,8 @@ final class RecordedReplay implements AutoCloseable
             for (long number = lastOutput + 1; number <= state.outputs.last(); number++)
             {
                 outputs.add(bytesOf(state.outputs.buffer(), state.outputs.offset(number), state.outputs.length(number)));
+                lines.add("  output " + number + ": " +
+                    LogText.of(state.outputs.buffer(), state.outputs.offset(number), state.outputs.length(number)));
             }
         }
 

@@ -275,7 +275,7 @@ public final class Replica implements AutoCloseable
         }
         else if (sleepNsMax > 0)
         {
-            idler.idle(Math.min(sleepNsMax, cycle.sleepNs(System.currentTimeMillis())), hasWork);
+            idler.idle(Math.min(sleepNsMax, cycle.sleepNs()), hasWork);
         }
     }
 
@@ -374,7 +374,7 @@ public final class Replica implements AutoCloseable
 
     /**
      * Reads the state on the replica's thread, between two frames. The state may lag behind replies that gateways have received;
-     * for a linearizable read, submit a command.
+     * for a linearizable read, use {@link Gateway#query}.
      *
      * @param reader returns a copy of what it needs, and must not change the state.
      * @param <T>    the type of the result.
@@ -553,6 +553,9 @@ public final class Replica implements AutoCloseable
         String address;
         String outputMarket;
         int version = 1;
+        /** The format of the terms with a new version. Only the simulator changes it. */
+        int format = ReplicatedState.FORMAT;
+        boolean usesReadLease = true;
         long snapshotEvery = 10_000_000;
         Duration snapshotInterval = Duration.ofMinutes(10);
         boolean snapshotsAtPrimary;
@@ -620,7 +623,8 @@ public final class Replica implements AutoCloseable
         }
 
         /**
-         * Sets the market to which {@link Step#publish} appends. It must be the same at both replicas. Any node may own it.
+         * Sets the market to which {@link Step#publish} appends. It must be the same at both replicas. The nodes move it
+         * together with the state machine's market.
          *
          * @param value the market's name. By default there is none.
          * @return this context.
@@ -634,7 +638,7 @@ public final class Replica implements AutoCloseable
         /**
          * Sets the version of the application. Raise it whenever the snapshots, or the effects of any command, change. The new
          * version takes effect when such a replica first becomes the primary; see {@link Step#version}. A replica with an older
-         * version stops at that position.
+         * version stops at that position. Raising it also upgrades a log of Belay 0.3, which has no session events or messages.
          *
          * @param number a positive number. The default is 1.
          * @return this context.
@@ -674,7 +678,7 @@ public final class Replica implements AutoCloseable
          * Lets the primary take the periodic snapshots too, although it applies no commands meanwhile. Use this if the market has
          * only one node.
          *
-         * @param isAllowed true to allow it. By default the primary takes only a new market's first snapshot.
+         * @param isAllowed true to allow it. By default the primary takes only the first snapshot, and overdue ones.
          * @return this context.
          */
         public Context snapshotsAtPrimary(final boolean isAllowed)
@@ -732,6 +736,19 @@ public final class Replica implements AutoCloseable
         public Context takeoverAfter(final Duration timeout)
         {
             takeoverAfter = timeout.isZero() ? timeout : Arguments.positive(timeout, "takeoverAfter");
+            return this;
+        }
+
+        /**
+         * Sets whether queries rely on the node's read lease. Turn this off where a virtual machine can be paused with all its
+         * clocks stopped. Queries then wait for a write to the log.
+         *
+         * @param isUsed false to do without the lease. The default is true.
+         * @return this context.
+         */
+        public Context leaseReads(final boolean isUsed)
+        {
+            usesReadLease = isUsed;
             return this;
         }
 
@@ -841,6 +858,7 @@ public final class Replica implements AutoCloseable
             copy.address = address;
             copy.outputMarket = outputMarket;
             copy.version = version;
+            copy.usesReadLease = usesReadLease;
             copy.snapshotEvery = snapshotEvery;
             copy.snapshotInterval = snapshotInterval;
             copy.snapshotsAtPrimary = snapshotsAtPrimary;

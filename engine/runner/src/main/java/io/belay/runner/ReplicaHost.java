@@ -14,6 +14,7 @@ import io.belay.fanout.MarketSnapshot;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import io.belay.runner.internal.MachineFiles;
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
@@ -34,7 +35,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Runs a {@link RunnerCycle} on Aeron and the system clocks, and reconnects after the loss of the media driver. */
@@ -47,6 +50,10 @@ final class ReplicaHost implements RunnerCycle.Host
     private static final long REPUBLISH_NS = TimeUnit.SECONDS.toNanos(5);
     /** Outputs are resent for as long as it takes, because giving up on one while a later one is stored would leave a gap. */
     private static final long OUTPUT_TIMEOUT_NS = TimeUnit.DAYS.toNanos(365);
+    private static final long REGISTRATION_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REGISTRATION_POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** A problem is not logged again just because it names the next append. */
+    private static final Pattern APPEND_NUMBERS = Pattern.compile("=\\d+");
     private static final String NO_ADDRESSES = "can neither store snapshots nor take over, because it has no address for the " +
         "primary's node. Set belay.node.NAME.clients for both nodes, and restart them";
 
@@ -94,11 +101,12 @@ final class ReplicaHost implements RunnerCycle.Host
             nodeName = node.getBytes(UTF_8);
             statusFile = new ReplicaStatusFile(config.market, name, node);
             tasks = new OwnerTasks(config, node, name);
-            BelayReader.connect(readerContext().liveOnly(true)).close(); // A misspelt market must not leave a status behind.
+            requireMarkets(); // A misspelt market must not leave a status behind.
             publishStatus();
             if (!config.isReadOnly)
             {
                 listen();
+                awaitRegistration();
             }
 
             final long instance = new SecureRandom().nextLong() | 1;
@@ -116,6 +124,26 @@ final class ReplicaHost implements RunnerCycle.Host
             throw cannotStart(
                 ReaderException.Code.DAMAGED == ex.code() ? StateMachineException.Code.SNAPSHOT :
                     StateMachineException.Code.UNREACHABLE, ex);
+        }
+    }
+
+    private void requireMarkets()
+    {
+        final BelayReader.Context context = readerContext().liveOnly(true);
+        BelayReader.connect(
+            config.isReadOnly || null == config.outputMarket ? context : context.markets(config.market, config.outputMarket))
+            .close();
+    }
+
+    /** The node authenticates the senders of frames only once it knows that the market is a state machine's. */
+    private void awaitRegistration() throws IOException
+    {
+        final MachineFiles files = new MachineFiles(driverDirectory, node);
+        final long startNs = System.nanoTime();
+        while (Files.exists(files.list()) && null == files.find(config.market) &&
+            System.nanoTime() - startNs < REGISTRATION_TIMEOUT_NS && !Interrupts.isPending())
+        {
+            LockSupport.parkNanos(REGISTRATION_POLL_NS);
         }
     }
 
@@ -144,6 +172,12 @@ final class ReplicaHost implements RunnerCycle.Host
         if (!name.isEmpty() && (!config.isReadOnly || Files.isDirectory(driverDirectory)))
         {
             statusFile.publishIn(driverDirectory);
+        }
+
+        if (!config.isReadOnly)
+        {
+            MachineFiles.write(new MachineFiles(driverDirectory, node).outputMarket(config.market),
+                Objects.requireNonNullElse(config.outputMarket, ""));
         }
     }
 
@@ -178,8 +212,8 @@ final class ReplicaHost implements RunnerCycle.Host
 
     private ReplicatedState restore(final StateMachine machine)
     {
-        try (MarketSnapshot snapshot = config.ignoresSnapshots ? null : BelayReader.newestSnapshot(readerContext(),
-            config.market))
+        try (MarketSnapshot snapshot =
+            config.ignoresSnapshots ? null : SnapshotLoader.open(config, this::readerContext, logger()))
         {
             return SnapshotFormat.start(config.market, null == snapshot ? null : snapshot.content(), machine, config.version);
         }
@@ -218,7 +252,7 @@ final class ReplicaHost implements RunnerCycle.Host
     {
         try
         {
-            return cycle.doWork(nowNs, System.currentTimeMillis());
+            return cycle.doWork(nowNs);
         }
         catch (final RuntimeException ex)
         {
@@ -293,7 +327,8 @@ final class ReplicaHost implements RunnerCycle.Host
         final String cycleProblem = cycle.problem();
         final String problem = cycleProblem.isEmpty() && lacksAddresses(nowNs) ? NO_ADDRESSES : cycleProblem;
         statusFile.write(cycle, problem, nowNs, System.currentTimeMillis());
-        if (!problem.equals(loggedProblem))
+        if (!problem.equals(loggedProblem) &&
+            !APPEND_NUMBERS.matcher(problem).replaceAll("").equals(APPEND_NUMBERS.matcher(loggedProblem).replaceAll("")))
         {
             LOGGER.log(problem.isEmpty() ? INFO : WARNING,
                 subject() + (problem.isEmpty() ? "no longer has a problem" : problem));
@@ -387,10 +422,12 @@ final class ReplicaHost implements RunnerCycle.Host
     }
 
     @Override
-    public CompletableFuture<Void> storeSnapshot(final SnapshotScheduler.Summary summary, final SnapshotScheduler.Content content)
-        throws IOException
+    public CompletableFuture<Void> storeSnapshot(
+        final SnapshotScheduler.Summary summary,
+        final SnapshotScheduler.Content content,
+        final CompletableFuture<Void> confirmation) throws IOException
     {
-        return tasks.storeSnapshot(summary, content, isRemote());
+        return tasks.storeSnapshot(summary, content, confirmation, isRemote());
     }
 
     @Override
@@ -436,6 +473,12 @@ final class ReplicaHost implements RunnerCycle.Host
     public long nanoTime()
     {
         return System.nanoTime();
+    }
+
+    @Override
+    public long wallClockMs()
+    {
+        return System.currentTimeMillis();
     }
 
     @Override

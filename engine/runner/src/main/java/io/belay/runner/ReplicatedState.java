@@ -9,16 +9,25 @@ import java.io.IOException;
 /** The runner's own part of the replicated state. It depends only on the log, and is stored in snapshots. */
 final class ReplicatedState
 {
-    /** The format of the frames and of the snapshots. */
-    static final int FORMAT = 1;
+    /** The newest format of the frames and of the snapshots. */
+    static final int FORMAT = 2;
+    /** The format of version 0.3, which has no session events, messages or {@link LogClock}. */
+    static final int FIRST_FORMAT = 1;
 
-    private static final int HLC_COUNTER_BITS = 16;
+    static final int HLC_COUNTER_BITS = 16;
     private static final long DIGEST_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     final GatewayTable gateways = new GatewayTable();
     final TimerQueue timers = new TimerQueue();
-    /** The outputs that are not yet known to be in the output market, numbered from 1. */
-    final RecordQueue outputs = new RecordQueue();
+    final DelayTimers delays = new DelayTimers();
+    final LogClock clock = new LogClock();
+    /** The outputs that are not yet known to be in the output market, numbered from 1. See also {@link StoredOutputs}. */
+    final RecordQueue outputs = RecordQueue.keepingRemoved();
+
+    int format = FIRST_FORMAT;
+    /** The id of the primary's output market; 0 if it has none, or if the log does not say. */
+    long outputMarketId;
+    int outputLengthMax = Step.OUTPUT_LENGTH_MAX;
     /** The last frame that was applied. */
     long epoch;
     long position;
@@ -45,7 +54,22 @@ final class ReplicatedState
     long snapshotTimeMs;
     long snapshotCommandCount;
 
+    boolean isUpgraded()
+    {
+        return format > FIRST_FORMAT;
+    }
+
+    int timerCount()
+    {
+        return timers.size() + delays.size();
+    }
+
     long timeMs()
+    {
+        return isUpgraded() ? clock.timeMs() : timestampMs();
+    }
+
+    long timestampMs()
     {
         return hlc >>> HLC_COUNTER_BITS;
     }
@@ -71,7 +95,8 @@ final class ReplicatedState
         }
     }
 
-    void write(final DataOutput out) throws IOException
+    /** @param withStoredOutputs false to write only what is the same at every replica, which {@link #read} does not accept. */
+    void write(final DataOutput out, final boolean withStoredOutputs) throws IOException
     {
         out.writeInt(version);
         for (final long value : new long[]{ epoch, position, txid, hlc, outputsId, term, termEpoch, termInstance, termSequence,
@@ -82,9 +107,24 @@ final class ReplicatedState
 
         out.writeBoolean(isTermOpen);
         out.writeBoolean(hasResigned);
-        gateways.write(out);
+        gateways.write(out, isUpgraded());
         timers.write(out);
-        outputs.write(out);
+        if (isUpgraded())
+        {
+            delays.write(out);
+            clock.write(out);
+            out.writeLong(outputMarketId);
+            out.writeInt(outputLengthMax);
+        }
+
+        if (isUpgraded() && withStoredOutputs)
+        {
+            outputs.writeWithKept(out);
+        }
+        else
+        {
+            outputs.write(out);
+        }
     }
 
     void read(final DataInput in) throws IOException
@@ -104,9 +144,21 @@ final class ReplicatedState
         digest = in.readLong();
         isTermOpen = in.readBoolean();
         hasResigned = in.readBoolean();
-        gateways.read(in);
+        gateways.read(in, isUpgraded());
         timers.read(in);
-        outputs.read(in, Step.OUTPUT_LENGTH_MAX);
+        if (isUpgraded())
+        {
+            delays.read(in);
+            clock.read(in);
+            outputMarketId = in.readLong();
+            outputLengthMax = (int)SnapshotFormat.inRange(in.readInt(), 0, Step.OUTPUT_LENGTH_MAX, "maximum length of outputs");
+            outputs.readWithKept(in, Step.OUTPUT_LENGTH_MAX);
+        }
+        else
+        {
+            outputs.read(in, Step.OUTPUT_LENGTH_MAX);
+        }
+
         onSnapshot(txid, timeMs(), commandCount);
     }
 }

@@ -1,10 +1,14 @@
 package io.belay.runner;
 
+import io.belay.sbe.runner.Flag;
+import io.belay.sbe.runner.RunnerAnswerDecoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
 import io.belay.support.api.PublicApi;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
- * The result of one command. Check {@link #isOk()} before using the bytes, which are otherwise empty. The instance that a
+ * The result of one command or query. Check {@link #isOk()} before using the bytes. The instance that a
  * {@link ReplyHandler} receives is reused, and valid only during that call; a future's instance never changes.
  */
 @PublicApi
@@ -39,7 +43,9 @@ public final class Reply extends Payload
         /** The command was never sent, because too many are waiting, or the gateway or replica has ended. */
         NOT_SENT("was not sent"),
         /** The command may or may not be applied. A gateway with a name can resolve this after it has connected again. */
-        UNKNOWN("may or may not be applied");
+        UNKNOWN("may or may not be applied"),
+        /** Only for a query: {@link StateMachine#onQuery} has thrown, or the gateway has ended. The bytes describe the error. */
+        QUERY_FAILED("has failed");
 
         private final String text;
 
@@ -67,6 +73,22 @@ public final class Reply extends Payload
         empty(ofMessage, message.sequence());
         txid = message.txid();
         message.wrapBytes(view());
+
+        return this;
+    }
+
+    Reply wrap(final RunnerAnswerDecoder message)
+    {
+        empty(Flag.T == message.failed() ? Code.QUERY_FAILED : Code.OK, message.number());
+        txid = message.txid();
+        message.wrapBytes(view());
+
+        return this;
+    }
+
+    Reply failedQuery(final long number, final String error)
+    {
+        empty(Code.QUERY_FAILED, number).view().wrap(error.getBytes(UTF_8));
 
         return this;
     }
@@ -138,6 +160,11 @@ public final class Reply extends Payload
     @Override
     public String toString()
     {
+        if (Code.QUERY_FAILED == code)
+        {
+            return code + ": query " + sequence + " " + code.text + ": " + text();
+        }
+
         return code + ": " + (0 == sequence ? "the command " : "command " + sequence + " ") + code.text;
     }
 }

@@ -1,7 +1,9 @@
 package io.belay.runner;
 
+import io.belay.client.RefusalCode;
 import io.belay.client.log.LogAppender;
 import io.belay.client.log.MarketConnection;
+import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.FrameHandler;
 import io.belay.fanout.LogFollower;
 import io.belay.fanout.NodeFollower;
@@ -10,6 +12,7 @@ import io.belay.fanout.ReaderException;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReplicaEncoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.sbe.runner.RunnerTickDecoder;
 import io.belay.wire.Epoch;
 import org.agrona.DirectBuffer;
 
@@ -36,6 +39,9 @@ final class RunnerCycle implements FrameApplier.Listener
     private static final long NEW_EPOCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     /** A primary appends a tick twice a second. */
     private static final long TICK_AGE_MAX_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final String OTHER_OUTPUT_MARKET = "has another output market than the primary, and would publish there " +
+        "after a failover: check Replica.Context.outputMarket";
+    private static final String JOURNAL_FULL = RefusalCode.JOURNAL_UNAVAILABLE.name();
     private static final String NO_NODE = "is waiting for its node: check 'belay status'";
 
     private final Replica.Context config;
@@ -48,6 +54,9 @@ final class RunnerCycle implements FrameApplier.Listener
     private final FrameHandler onFrame;
     private final LogFollower follower;
     private final GatewayServer server;
+    private final QueryServer queries;
+    private final ClockMeasurement clock;
+    private final StoredOutputs storedOutputs;
     private final PrimaryDuties duties;
     /** The commands that this replica has submitted as the primary. */
     private final CommandWindow commands;
@@ -103,6 +112,8 @@ final class RunnerCycle implements FrameApplier.Listener
 
         long nanoTime();
 
+        long wallClockMs();
+
         /** Returns the logger. Each text follows the replica's name, so it begins with a verb. */
         System.Logger logger();
     }
@@ -129,12 +140,15 @@ final class RunnerCycle implements FrameApplier.Listener
         periodicTasksNs = nowNs;
         applier = new FrameApplier(
             state, machine, config.version, config.isReadOnly || null != config.outputMarket, config.skipList(), this);
-        onFrame = applier::apply;
+        onFrame = this::onFrame;
         follower = new LogFollower(() -> host.openReader(state.readPosition()), nowNs);
-        server = new GatewayServer(state, host, instance, nowNs);
-        duties = new PrimaryDuties(config, state, applier, log, instance);
+        queries = new QueryServer(state, machine, follower, log, instance, config.usesReadLease);
+        server = new GatewayServer(state, host, queries, instance, nowNs);
+        clock = new ClockMeasurement(state);
+        storedOutputs = new StoredOutputs(state);
+        duties = new PrimaryDuties(config, state, applier, log, clock, instance);
         commands = new CommandWindow(log);
-        snapshots = new SnapshotScheduler(config, state, machine, applier.divergence(), host);
+        snapshots = new SnapshotScheduler(config, state, machine, applier, host);
         takeover = new Takeover(config.takeoverAfter.toNanos(), host::takeOver, nowNs);
     }
 
@@ -149,21 +163,22 @@ final class RunnerCycle implements FrameApplier.Listener
      *
      * @throws StateMachineException if the replica must {@link #stop}.
      */
-    int doWork(final long timeNs, final long nowMs)
+    int doWork(final long timeNs)
     {
         nowNs = timeNs;
         final int helloCount = host.pollHellos(server, nowNs);
         final int frameCount = follow();
         updateRole();
-        final int replyCount = server.respond(role, nowNs);
+        final int replyCount = server.respond(role, nowNs) + queries.doWork(Role.PRIMARY == role, nowNs);
         host.wakeGateways();
+        clock.observe(host.nanoTime(), host.wallClockMs());
         if (Role.PRIMARY == role || (follower.isOwner() && !config.isReadOnly))
         {
             isLogUsed = true;
             if (Role.PRIMARY == role)
             {
                 commands.poll(nowNs);
-                duties.doWork(nowNs, nowMs);
+                duties.doWork(nowNs);
             }
             else if (!isResigning)
             {
@@ -189,13 +204,13 @@ final class RunnerCycle implements FrameApplier.Listener
     }
 
     /** Returns how long the thread may sleep if nothing wakes it. */
-    long sleepNs(final long nowMs)
+    long sleepNs()
     {
         final long sleepNs;
         if (Role.PRIMARY == role)
         {
-            sleepNs = Math.min(duties.sleepNs(nowNs, nowMs),
-                server.isBackPressured() || commands.hasUnsent() ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
+            sleepNs = Math.min(duties.sleepNs(nowNs),
+                server.isBackPressured() || commands.hasUnsent() || !queries.isEmpty() ? SHORT_SLEEP_NS : PERIODIC_TASKS_NS);
         }
         else
         {
@@ -203,6 +218,15 @@ final class RunnerCycle implements FrameApplier.Listener
         }
 
         return Math.min(sleepNs, follower.maxSleepNs());
+    }
+
+    private void onFrame(final CommittedFrame frame)
+    {
+        applier.apply(frame);
+        if (state.txid == applier.divergence().hash.txid && Role.STANDBY == role)
+        {
+            scheduleSnapshots();
+        }
     }
 
     private int follow()
@@ -298,11 +322,12 @@ final class RunnerCycle implements FrameApplier.Listener
     public void onTermStarted()
     {
         takeover.onPrimaryFrame();
-        duties.onApplied();
+        duties.onApplied(nowNs);
         if (instance == state.termInstance && follower.isOwner())
         {
             isLogUsed = true;
-            commands.start(-state.term, 1);
+            commands.start(-state.term, 1, false);
+            clock.observe(host.nanoTime(), host.wallClockMs());
             duties.begin(this::newOutputWriter, nowNs);
             announce(Role.PRIMARY);
         }
@@ -310,7 +335,7 @@ final class RunnerCycle implements FrameApplier.Listener
 
     private OutputWriter newOutputWriter()
     {
-        return null == config.outputMarket ? null : new OutputWriter(state.outputs,
+        return null == config.outputMarket ? null : new OutputWriter(state,
             host.connectOutputs(OutputWriter.clientId(config.market, state.outputsId)), config.outputMarket, host.logger(),
                 nowNs);
     }
@@ -332,7 +357,31 @@ final class RunnerCycle implements FrameApplier.Listener
         lastTickNs = nowNs;
         hasSeenTick = true;
         takeover.onPrimaryFrame();
-        duties.onApplied();
+        duties.onApplied(nowNs);
+        storedOutputs.trim(Role.RECOVERING != role && duties.hasCheckedOutputs());
+        if (instance != state.termInstance)
+        {
+            clock.onTickOfOtherPrimary();
+        }
+    }
+
+    @Override
+    public void onBarrier(final RunnerTickDecoder frame)
+    {
+        queries.onBarrier(frame);
+    }
+
+    @Override
+    public void onSnapshotRequested(final boolean isAtPrimary)
+    {
+        if (!isAtPrimary)
+        {
+            snapshots.makeDue();
+        }
+        else if (Role.PRIMARY == role)
+        {
+            snapshots.request(new CompletableFuture<>());
+        }
     }
 
     @Override
@@ -371,9 +420,21 @@ final class RunnerCycle implements FrameApplier.Listener
             takeover.doWork(Role.STANDBY == role && follower.hasNode() && follower.hasCaughtUp() && !follower.isOwner() &&
                 follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged(), state.hasResigned, nowNs);
 
-            // A primary also steps down while its own node restarts. Until another replica has begun a term, a snapshot here
-            // would delay the commands of this replica's next term.
-            snapshots.doWork(Role.STANDBY == role && instance == state.termInstance ? Role.PRIMARY : role, nowNs);
+            scheduleSnapshots();
+        }
+    }
+
+    private void scheduleSnapshots()
+    {
+        // A primary also steps down while its own node restarts. Until another replica has begun a term, a snapshot here
+        // would delay the commands of this replica's next term.
+        final boolean isBetweenOwnTerms = Role.STANDBY == role && instance == state.termInstance;
+        // While the journal is full, the replica beside the owner cannot even begin its term.
+        final boolean isJournalFull = isLogUsed && log.lastError().contains(JOURNAL_FULL);
+        snapshots.doWork(isBetweenOwnTerms || isJournalFull ? Role.PRIMARY : role, isJournalFull, nowNs);
+        if (Role.PRIMARY == role && snapshots.takeNeedsHash(nowNs))
+        {
+            duties.requestHash();
         }
     }
 
@@ -458,8 +519,13 @@ final class RunnerCycle implements FrameApplier.Listener
             return "cannot append: " + log.lastError();
         }
 
-        return !duties.problem().isEmpty() ? duties.problem() :
-            !takeover.problem().isEmpty() ? takeover.problem() : snapshots.problem();
+        if (Role.STANDBY == role && duties.hasOtherOutputMarket())
+        {
+            return OTHER_OUTPUT_MARKET;
+        }
+
+        return !duties.problem().isEmpty() ? duties.problem() : !takeover.problem().isEmpty() ? takeover.problem() :
+            !snapshots.problem().isEmpty() || Role.PRIMARY != role ? snapshots.problem() : clock.problem();
     }
 
     /** Encodes the fixed fields of the replica's status that do not depend on its process. */
@@ -467,8 +533,8 @@ final class RunnerCycle implements FrameApplier.Listener
     {
         status.txid(state.txid).lagNs(follower.isAtHead() ? 0 : follower.lagNs(timeNs)).applyCount(applier.stepCount())
             .applyNs(applyNs).snapshotTxid(snapshots.newestTxid())
-            .snapshotAgeMs(0 == state.term ? 0 : Math.max(0, nowMs - snapshots.newestTimeMs()))
-            .snapshotIntervalMs(config.snapshotInterval.toMillis()).timerCount(state.timers.size())
+            .snapshotAgeMs(0 == state.term ? 0 : snapshots.ageMs(nowMs, timeNs))
+            .snapshotIntervalMs(config.snapshotInterval.toMillis()).timerCount(state.timerCount())
             .pendingOutputCount(state.outputs.size()).foreignFrameCount(state.foreignFrameCount)
             .divergedFromTxid(applier.divergence().fromTxid()).divergedToTxid(applier.divergence().toTxid())
             .gatewayCount(state.gateways.size()).applicationVersion(config.version).logVersion(state.version).role(role.code());

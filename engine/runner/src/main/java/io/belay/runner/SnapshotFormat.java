@@ -35,9 +35,9 @@ final class SnapshotFormat
             }
         };
         out.writeLong(MAGIC);
-        out.writeInt(ReplicatedState.FORMAT);
+        out.writeInt(state.format);
         out.writeUTF(market);
-        state.write(out);
+        state.write(out, true);
         machine.onSnapshot(out);
         out.flush();
     }
@@ -123,6 +123,7 @@ final class SnapshotFormat
                 throw new IOException("it belongs to market '" + writtenFor + "'");
             }
 
+            state.format = (int)inRange(format, ReplicatedState.FIRST_FORMAT, ReplicatedState.FORMAT, "format");
             state.read(in);
         }
         catch (final IOException ex)

@@ -10,12 +10,12 @@ import io.belay.support.api.PublicApi;
  * An application whose state is replicated. Every {@link Replica} calls these methods on one thread, with the same commands and
  * timers in the same order.
  * <p>
- * <b>{@link #onCommand} and {@link #onTimer} must be deterministic.</b> Their effects may depend only on the state and on their
+ * <b>Methods with a {@link Step} must be deterministic.</b> Their effects may depend only on the state and on their
  * arguments: not on a clock, a random number without a replicated seed, a file, the role, or the iteration order of objects that
  * are hashed by identity.
  * <p>
- * An exception from any method but {@link #onSnapshot} stops the replica. Because every replica gets the same commands, reject an
- * invalid command with a reply, and never with an exception.
+ * An exception from any method but {@link #onSnapshot} and {@link #onQuery} stops the replica. Because every replica gets the
+ * same commands, reject an invalid command with a reply, and never with an exception.
  */
 @PublicApi
 public interface StateMachine
@@ -46,6 +46,39 @@ public interface StateMachine
      */
     default void onTimer(final long id, final Step step)
     {
+    }
+
+    /**
+     * Learns of a gateway's new session, before its first command. By default it does nothing.
+     *
+     * @param session the session. To refuse it, call {@link Step#close}.
+     * @param step    gives the time, and accepts messages, outputs and timers.
+     */
+    default void onSessionOpen(final Session session, final Step step)
+    {
+    }
+
+    /**
+     * Learns that a session has ended, for example to cancel its orders. No command of it follows. By default it does nothing.
+     *
+     * @param session a session that was passed to {@link #onSessionOpen}, possibly before the last snapshot.
+     * @param reason  why it has ended. A failover ends no session.
+     * @param step    gives the time, and accepts messages, outputs and timers.
+     */
+    default void onSessionClose(final Session session, final CloseReason reason, final Step step)
+    {
+    }
+
+    /**
+     * Answers a {@linkplain Gateway#query query}. Only the primary calls this, possibly more than once, so <b>it must not change
+     * the state.</b> An exception fails only this query. By default every query fails.
+     *
+     * @param query  the query, which is valid only during this call.
+     * @param answer accepts the answer.
+     */
+    default void onQuery(final Payload query, final Answer answer)
+    {
+        throw new UnsupportedOperationException("the state machine does not implement onQuery");
     }
 
     /**

@@ -30,7 +30,7 @@ public final class StateMachineException extends RuntimeException
         TIMEOUT,
         /** A later gateway with the same name has connected. */
         REPLACED,
-        /** The replicas do not have the commands that precede the gateway's next one. */
+        /** The replicas do not have the commands that precede the gateway's next one, or its next message. */
         UNKNOWN_SEQUENCE,
         /** The gateway has lost its media driver. */
         DRIVER_LOST,
@@ -41,7 +41,11 @@ public final class StateMachineException extends RuntimeException
         /** The replica or gateway was closed. */
         CLOSED,
         /** An unexpected error, which is the cause. */
-        INTERNAL
+        INTERNAL,
+        /** The gateway's session has timed out, or the state machine has closed it. */
+        SESSION_CLOSED,
+        /** The gateway's name belongs to another secret, or the state machine has too many sessions. */
+        SESSION_REFUSED
     }
 
     StateMachineException(final Code code, final String message)

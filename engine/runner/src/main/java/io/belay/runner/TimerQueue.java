@@ -29,6 +29,12 @@ final class TimerQueue
         return 0 == size ? Long.MAX_VALUE : deadlines[0];
     }
 
+    /** Returns the deadline of a timer that is scheduled. */
+    long deadlineOf(final long id)
+    {
+        return deadlines[(int)indexes.get(id)];
+    }
+
     /** Removes the timer with the earliest deadline, and returns its id. */
     long removeNext()
     {

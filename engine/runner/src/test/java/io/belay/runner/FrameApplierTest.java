@@ -14,6 +14,8 @@ import io.belay.wire.SampleMessages;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -330,13 +332,15 @@ class FrameApplierTest
         assertNotNull(restored.state.gateways.find(GatewayTable.key("g1", 101)));
     }
 
-    @Test
-    void shouldSurviveCorruptFramesAndStillWriteReadableSnapshot()
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void shouldSurviveCorruptFramesAndStillWriteReadableSnapshot(final boolean isUpgraded)
     {
         final Random random = new Random(56);
         final List<byte[]> samples =
             SampleMessages.names().stream().filter((name) -> name.matches("(runner|lease)/.*")).map(SampleMessages::of).toList();
-        final TestReplica newest = new TestReplica(replica.snapshot(), Integer.MAX_VALUE, "");
+        final TestReplica newest =
+            new TestReplica((isUpgraded ? TestReplica.upgraded() : replica).snapshot(), Integer.MAX_VALUE, "");
         for (int i = 0; i < 50_000; i++)
         {
             final byte[] sample = samples.get(random.nextInt(samples.size()));

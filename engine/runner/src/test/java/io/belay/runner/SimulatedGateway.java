@@ -58,4 +58,9 @@ public final class SimulatedGateway
     {
         cycle.sendClose();
     }
+
+    public long query(final DirectBuffer query)
+    {
+        return cycle.query(query, 0, query.capacity());
+    }
 }

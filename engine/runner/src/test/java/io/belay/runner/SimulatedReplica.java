@@ -59,6 +59,8 @@ public final class SimulatedReplica
 
         long nanoTime();
 
+        long wallClockMs();
+
         void log(String text);
     }
 
@@ -81,9 +83,20 @@ public final class SimulatedReplica
         cycle = new RunnerCycle(config, state, machine, log, new Host(environment), instance);
     }
 
-    public void doWork(final long nowNs, final long nowMs)
+    /** Makes a replica keep the format of version 0.3. */
+    public static void keepFirstFormat(final Replica.Context config)
     {
-        cycle.doWork(nowNs, nowMs);
+        config.format = ReplicatedState.FIRST_FORMAT;
+    }
+
+    public boolean isUpgraded()
+    {
+        return state.isUpgraded();
+    }
+
+    public void doWork(final long nowNs)
+    {
+        cycle.doWork(nowNs);
     }
 
     public long offer(final DirectBuffer command)
@@ -143,7 +156,7 @@ public final class SimulatedReplica
         final CRC32C crc = new CRC32C();
         try
         {
-            state.write(new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), crc)));
+            state.write(new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), crc)), false);
         }
         catch (final IOException ex)
         {
@@ -225,6 +238,12 @@ public final class SimulatedReplica
         }
 
         @Override
+        public long wallClockMs()
+        {
+            return environment.wallClockMs();
+        }
+
+        @Override
         public System.Logger logger()
         {
             return Loggers.to(environment::log);
@@ -250,14 +269,17 @@ public final class SimulatedReplica
 
         @Override
         public CompletableFuture<Void> storeSnapshot(
-            final SnapshotScheduler.Summary summary, final SnapshotScheduler.Content content) throws IOException
+            final SnapshotScheduler.Summary summary,
+            final SnapshotScheduler.Content content,
+            final CompletableFuture<Void> confirmation) throws IOException
         {
             final ByteArrayOutputStream out = new ByteArrayOutputStream();
             content.writeTo(out);
             final ExpandableArrayBuffer frame = new ExpandableArrayBuffer();
             final int length = new RunnerSnapshotEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder())
                 .txid(summary.txid()).timeMs(summary.timeMs()).commandCount(summary.commandCount()).limit();
-            return environment.storeSnapshot(summary.txid(), out.toByteArray(), Arrays.copyOf(frame.byteArray(), length));
+            return confirmation.thenCompose((nothing) ->
+                environment.storeSnapshot(summary.txid(), out.toByteArray(), Arrays.copyOf(frame.byteArray(), length)));
         }
     }
 }

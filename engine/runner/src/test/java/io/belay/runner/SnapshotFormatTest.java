@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,6 +38,20 @@ class SnapshotFormatTest
         return replica.snapshot();
     }
 
+    static List<byte[]> samples()
+    {
+        final TestReplica replica = TestReplica.upgraded();
+        replica.script = (text, step) ->
+        {
+            step.send("fix", text);
+            step.publish(text);
+            step.scheduleAfter(3, 9_000);
+        };
+        replica.submitAs("desk", replica.openAs("desk", "fix", 0), "buy");
+
+        return List.of(sample(), replica.snapshot());
+    }
+
     private static String refusal(final byte[] snapshot, final StateMachineException.Code code)
     {
         final StateMachineException refusal = assertThrows(StateMachineException.class, () -> new TestReplica(snapshot, 1, ""));
@@ -45,10 +61,10 @@ class SnapshotFormatTest
     }
 
     /** As in https://github.com/atomix/atomix/issues/1038 and https://github.com/apache/celeborn/pull/1078. */
-    @Test
-    void shouldRefuseEveryTruncatedSnapshot()
+    @ParameterizedTest
+    @MethodSource("samples")
+    void shouldRefuseEveryTruncatedSnapshot(final byte[] whole)
     {
-        final byte[] whole = sample();
 
         IntStream.range(0, whole.length)
             .forEach((length) -> refusal(Arrays.copyOf(whole, length), StateMachineException.Code.SNAPSHOT));
@@ -69,18 +85,18 @@ class SnapshotFormatTest
         final byte[] otherMarket = sample();
         otherMarket[14] = 'N';
         final byte[] newer = sample();
-        newer[11] = 2;
+        newer[11] = 3;
 
         assertTrue(refusal("an order book".getBytes(UTF_8), StateMachineException.Code.SNAPSHOT).contains("no state machine"));
         assertTrue(refusal(otherMarket, StateMachineException.Code.SNAPSHOT).contains("belongs to market 'N'"));
-        assertTrue(refusal(newer, StateMachineException.Code.VERSION).contains("has format 2"));
+        assertTrue(refusal(newer, StateMachineException.Code.VERSION).contains("has format 3"));
     }
 
-    @Test
-    void shouldLoadOrRejectCorruptSnapshotWithoutOtherFailures()
+    @ParameterizedTest
+    @MethodSource("samples")
+    void shouldLoadOrRejectCorruptSnapshotWithoutOtherFailures(final byte[] intact)
     {
         final Random random = new Random(56);
-        final byte[] intact = sample();
         int refusedCount = 0;
         for (int i = 0; i < 1_000; i++)
         {

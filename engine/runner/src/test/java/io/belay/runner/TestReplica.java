@@ -8,10 +8,15 @@ import io.belay.sbe.runner.Flag;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.MessageHeaderEncoder;
 import io.belay.sbe.runner.RunnerCommandEncoder;
+import io.belay.sbe.runner.RunnerConfirmEncoder;
 import io.belay.sbe.runner.RunnerOpenEncoder;
 import io.belay.sbe.runner.RunnerReplyDecoder;
+import io.belay.sbe.runner.RunnerSessionCommandEncoder;
+import io.belay.sbe.runner.RunnerSessionOpenEncoder;
 import io.belay.sbe.runner.RunnerTermEncoder;
 import io.belay.sbe.runner.RunnerTickEncoder;
+import io.belay.sbe.runner.RunnerTimedTickEncoder;
+import io.belay.sbe.runner.RunnerTimeoutEncoder;
 import io.belay.wire.Epoch;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -28,6 +33,7 @@ import java.util.function.BiConsumer;
 /** A {@link FrameApplier} to which a test passes frames, with a state machine that records its steps and runs a script. */
 final class TestReplica implements StateMachine, FrameApplier.Listener
 {
+    static final int OUTPUT_LENGTH_MAX = 100;
     static final long AT_ALPHA = Epoch.next(0, 1);
     static final long AT_BETA = Epoch.next(AT_ALPHA, 2);
 
@@ -39,6 +45,7 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
     long epoch = AT_ALPHA;
     long timeMs = 1_000;
     long hash;
+    int format = ReplicatedState.FIRST_FORMAT;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
@@ -54,6 +61,17 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
     }
 
     /** Returns a replica at which a primary has begun its term. */
+    static TestReplica upgraded()
+    {
+        final TestReplica replica = new TestReplica();
+        replica.format = ReplicatedState.FORMAT;
+        replica.term(1, 0, 1);
+        replica.timedTick(replica.timeMs, 0, replica.state.txid);
+
+        return replica;
+    }
+
+    /** Like {@link #upgraded}, with the format of version 0.3. */
     static TestReplica started()
     {
         final TestReplica replica = new TestReplica();
@@ -67,6 +85,7 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
         final TestReplica copy = new TestReplica(snapshot(), 1, "");
         copy.script = script;
         copy.epoch = epoch;
+        copy.format = format;
         copy.timeMs = timeMs;
 
         return copy;
@@ -95,7 +114,7 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
     long term(final int nodeId, final long previousTerm, final int version)
     {
         return apply(new RunnerTermEncoder().wrapAndApplyHeader(buffer, 0, header).instance(7).previousTerm(previousTerm)
-            .nodeId(nodeId).applicationVersion(version).format(ReplicatedState.FORMAT).limit());
+            .nodeId(nodeId).applicationVersion(version).format(format).limit());
     }
 
     long tick()
@@ -133,6 +152,60 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
 
         return apply(new RunnerCommandEncoder().wrapAndApplyHeader(buffer, 0, header).session(session).sequence(sequence)
             .answered(answered).putBytes(bytes, 0, bytes.length).limit());
+    }
+
+    long timedTick(final long measuredMs, final long elapsedMs, final long seenTxid)
+    {
+        final ExpandableArrayBuffer tick = new ExpandableArrayBuffer();
+        final int length = new RunnerTickEncoder().wrapAndApplyHeader(tick, 0, header).term(state.term).limit();
+
+        return apply(new RunnerTimedTickEncoder().wrapAndApplyHeader(buffer, 0, header).timeMs(measuredMs).elapsedMs(elapsedMs)
+            .seenTxid(seenTxid).outputMarketId(0).outputLengthMax(OUTPUT_LENGTH_MAX).followsTimestamps(Flag.T)
+            .putTick(tick, 0, length).limit());
+    }
+
+    /** Opens a session with a timeout and messages. Returns its id, or 0 if it is refused. */
+    long openAs(final String principal, final String name, final long firstMessage)
+    {
+        final long txid = apply(new RunnerSessionOpenEncoder().wrapAndApplyHeader(buffer, 0, header).sender(principal.hashCode())
+            .timeoutMs(1_000).instance(state.txid + 1).seenTxid(state.txid).firstSequence(0).firstMessage(firstMessage)
+            .principal(principal).receivesMessages(Flag.T).name(name).limit());
+
+        return null == state.gateways.findSession(txid) ? 0 : txid;
+    }
+
+    /** Applies the next command of a session. */
+    long submitAs(final String principal, final long session, final String text)
+    {
+        final byte[] bytes = text.getBytes(UTF_8);
+
+        return apply(new RunnerSessionCommandEncoder().wrapAndApplyHeader(buffer, 0, header).sender(principal.hashCode())
+            .unanswered(1).session(session).sequence(state.gateways.findSession(session).received + 1)
+            .putBytes(bytes, 0, bytes.length).limit());
+    }
+
+    long confirmAs(final String principal, final long session, final long lastMessage, final Flag closes)
+    {
+        return apply(new RunnerConfirmEncoder().wrapAndApplyHeader(buffer, 0, header).sender(principal.hashCode())
+            .session(session).lastMessage(lastMessage).closes(closes).limit());
+    }
+
+    long timeOut(final long term, final long session, final long usedTxid)
+    {
+        return apply(new RunnerTimeoutEncoder().wrapAndApplyHeader(buffer, 0, header).term(term).session(session)
+            .usedTxid(usedTxid).limit());
+    }
+
+    @Override
+    public void onSessionOpen(final Session session, final Step step)
+    {
+        steps.add("open " + session.gateway() + " as " + session.principal());
+    }
+
+    @Override
+    public void onSessionClose(final Session session, final CloseReason reason, final Step step)
+    {
+        steps.add(reason + " " + session.gateway());
     }
 
     Reply reply(final long session, final long sequence)

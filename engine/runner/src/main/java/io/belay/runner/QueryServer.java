@@ -1,0 +1,153 @@
+package io.belay.runner;
+
+import io.belay.client.Market;
+import io.belay.client.log.LogAppender;
+import io.belay.fanout.LogFollower;
+import io.belay.fanout.NodeFollower;
+import io.belay.sbe.runner.MessageHeaderDecoder;
+import io.belay.sbe.runner.MessageHeaderEncoder;
+import io.belay.sbe.runner.RunnerAnswerEncoder;
+import io.belay.sbe.runner.RunnerQueryDecoder;
+import io.belay.sbe.runner.RunnerTickDecoder;
+import io.belay.sbe.runner.RunnerTickEncoder;
+import io.belay.transport.RetryTimer;
+import io.belay.wire.Entry;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+import java.util.ArrayDeque;
+
+/**
+ * Answers queries once the replica has applied everything that was committed when they arrived. The node's read lease tells
+ * what that is. Without a lease, the replica appends a read barrier, which all waiting queries share. Not thread-safe.
+ */
+final class QueryServer
+{
+    /** Commands are applied between batches of this size. */
+    private static final int ANSWERS_PER_CYCLE = 64;
+
+    private final ReplicatedState state;
+    private final StateMachine machine;
+    private final LogFollower follower;
+    private final LogAppender log;
+    private final long instance;
+    private final boolean usesLease;
+    /** RunnerQuery messages, and the connection of each. */
+    private final RecordQueue queries = new RecordQueue();
+    private final ArrayDeque<GatewayConnection> connections = new ArrayDeque<>();
+    private final RetryTimer barrierRetry = new RetryTimer();
+    private final Command payload = new Command();
+    private final Answer answer = new Answer();
+    private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final RunnerQueryDecoder query = new RunnerQueryDecoder();
+    private final RunnerAnswerEncoder answerEncoder = new RunnerAnswerEncoder();
+    private final RunnerTickEncoder barrier = new RunnerTickEncoder();
+    /** The last query that may be answered. */
+    private long released;
+    /** The last query that may be answered once the replica has reached {@link #leasedPosition}. */
+    private long leased;
+    private long leasedPosition;
+
+    QueryServer(
+        final ReplicatedState state,
+        final StateMachine machine,
+        final LogFollower follower,
+        final LogAppender log,
+        final long instance,
+        final boolean usesLease)
+    {
+        this.state = state;
+        this.machine = machine;
+        this.follower = follower;
+        this.log = log;
+        this.instance = instance;
+        this.usesLease = usesLease;
+    }
+
+    /** Queues a valid RunnerQuery, unless its gateway has too many. The gateway repeats a query that gets no answer. */
+    void add(final GatewayConnection connection, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (connection.queryCount < QueryWindow.SIZE)
+        {
+            connection.queryCount++;
+            connections.add(connection);
+            queries.add(buffer, offset, length);
+        }
+    }
+
+    /** Handles a tick without a term. If it is a barrier of this replica, it names the last query that preceded it. */
+    void onBarrier(final RunnerTickDecoder frame)
+    {
+        if (instance == frame.outputsId() && frame.digest() > released)
+        {
+            released = Math.min(frame.digest(), queries.last());
+            barrierRetry.reset();
+        }
+    }
+
+    boolean isEmpty()
+    {
+        return connections.isEmpty();
+    }
+
+    /** Returns the number of queries that it has handled. A replica that is not the primary discards them. */
+    int doWork(final boolean isPrimary, final long nowNs)
+    {
+        if (!isPrimary)
+        {
+            released = queries.last();
+        }
+        else if (released < queries.last())
+        {
+            release(nowNs);
+        }
+
+        int count = 0;
+        for (; queries.first() <= released && (count < ANSWERS_PER_CYCLE || !isPrimary); count++)
+        {
+            final GatewayConnection connection = connections.remove();
+            connection.queryCount--;
+            if (isPrimary && !connection.isClosed)
+            {
+                respond(connection);
+            }
+
+            queries.removeUpTo(queries.first());
+        }
+
+        return count;
+    }
+
+    private void release(final long nowNs)
+    {
+        if (leased <= released)
+        {
+            leasedPosition = usesLease ? follower.leasedPosition() : NodeFollower.NO_LEASE;
+            leased = NodeFollower.NO_LEASE == leasedPosition ? released : queries.last();
+        }
+
+        if (leased > released)
+        {
+            released = follower.hasConsumed(leasedPosition) ? leased : released;
+        }
+        else if (barrierRetry.isDue(nowNs))
+        {
+            // Replicas of all versions ignore a tick without a term.
+            out.setMemory(0, Entry.HEADER_LENGTH + RunnerTickEncoder.BLOCK_LENGTH, (byte)0);
+            barrier.wrapAndApplyHeader(out, 0, headerEncoder).outputsId(instance).digest(queries.last());
+            if (Market.TRY_LATER != log.append(out, barrier.limit()))
+            {
+                barrierRetry.onSent(nowNs);
+            }
+        }
+    }
+
+    private void respond(final GatewayConnection connection)
+    {
+        query.wrapAndApplyHeader(queries.buffer(), queries.offset(queries.first()), header).wrapBytes(payload.view());
+        answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).number(query.number()).txid(state.txid);
+        connection.replies().offer(out, 0, answer.compute(machine, payload, answerEncoder));
+    }
+}
