@@ -512,6 +512,22 @@ groups:
         annotations:
           summary: "The state machine of market {{ $labels.market }} has stored no snapshot for {{ $value | humanizeDuration }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#the-snapshot-is-old"
+      # Other alerts cover a node or market that is down, divergence, lag, and a primary whose outputs are stuck.
+      - alert: BelayStateMachineUnhealthy
+        expr: |-
+          belay_runner_healthy == 0 and belay_runner_ready == 1
+          and on (job, node) belay_node_up == 1
+          and on (job, market) belay_market_info{role="owner",state="LIVE"}
+          unless belay_runner_diverged_to_txid > 0
+          unless belay_runner_lag_seconds > 10
+          unless (belay_runner_primary == 1
+            and on (job, market) ALERTS{alertname="BelayStateMachineOutputsStuck",alertstate="firing"})
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Replica {{ $labels.replica }} on {{ $labels.node }} reports a problem, which 'belay cluster status' shows."
+          runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#a-replica-reports-another-problem"
       # A failover that ends within belay.redis.timeout fails no command.
       - alert: BelayRedisCommandsFailing
         expr: |-

@@ -37,6 +37,7 @@ import io.belay.cli.common.SubCommand;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.config.ConfigCommand;
 import io.belay.cli.doctor.DoctorCommand;
+import io.belay.cli.engine.StateMachineCommand;
 import io.belay.cli.files.FilesCommand;
 import io.belay.cli.files.RebuildCommand;
 import io.belay.cli.journal.DiffCommand;
@@ -115,7 +116,7 @@ public final class Belay implements Callable<Integer>
         List.of(DevCommand.class, UpCommand.class, DriverCommand.class, NodeCommand.class, CoordinatorCommand.class,
             ServeCommand.class, RedisCommand.class),
         HelpGroup.APPEND_AND_READ,
-        List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class),
+        List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class, StateMachineCommand.class),
         HelpGroup.MONITORING,
         List.of(StatusCommand.class, ClusterCommand.class, EventsCommand.class, MetricsCommand.class, DashboardCommand.class),
         HelpGroup.OWNERSHIP,

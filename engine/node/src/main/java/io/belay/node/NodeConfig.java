@@ -126,6 +126,8 @@ import java.util.stream.Collectors;
  *                            of retired files ({@code belay.journal.pool.files}; default 8).
  * @param services            the services that are configured beside this node; see {@link #servicesOf}.
  * @param requiresServices    whether the cluster is at risk while one of them is not running ({@code belay.services.required}).
+ * @param stateMachines       the output market, or an empty string, of each declared state machine
+ *                            ({@code belay.state.machines}).
  */
 @PublicApi
 public record NodeConfig(
@@ -170,7 +172,8 @@ public record NodeConfig(
     long coldKeepMs,
     int poolFiles,
     Set<String> services,
-    boolean requiresServices)
+    boolean requiresServices,
+    Map<String, String> stateMachines)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -308,7 +311,7 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false);
+            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of());
     }
 
     /**
@@ -395,7 +398,8 @@ public record NodeConfig(
             cold.keepMs(),
             settings.count("belay.journal.pool.files", Integer.toString(POOL_FILES_DEFAULT), 0, JournalPool.FILES_MAX),
             servicesOf(settings, name),
-            settings.flag(MachineService.REQUIRED_KEY, false));
+            settings.flag(MachineService.REQUIRED_KEY, false),
+            MachineKeys.read(settings, markets));
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         RedisKeys.check(settings);
@@ -572,12 +576,16 @@ public record NodeConfig(
         }
     }
 
-    /** Returns the configuration of the snapshot store, which leaves enough disk space free for several more journal files. */
+    /**
+     * Returns the configuration of the snapshot store, which leaves enough disk space free for several more journal files. With
+     * retention it may use most of the journal's reserve, because only a new snapshot may be able to free a full journal.
+     */
     public SnapshotConfig snapshots()
     {
         return new SnapshotConfig(
             directory.resolve(SnapshotFiles.FOLDER), SnapshotConfig.KEPT_COUNT_DEFAULT,
-            JournalConfig.RESERVE_BYTES_DEFAULT + 4L * cycleBytes);
+            retentionBytes > 0 || retentionAgeMs > 0 ?
+                JournalConfig.RESERVE_BYTES_DEFAULT / 4 : JournalConfig.RESERVE_BYTES_DEFAULT + 4L * cycleBytes);
     }
 
     /**

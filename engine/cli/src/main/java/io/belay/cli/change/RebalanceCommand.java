@@ -1,7 +1,10 @@
 package io.belay.cli.change;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
@@ -14,6 +17,8 @@ import io.belay.client.Operator;
 import io.belay.node.NodeStatus;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.PublishedMarkets;
+import io.belay.runner.internal.KnownMachine;
+import io.belay.runner.internal.MachineFiles;
 import io.belay.support.text.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +39,7 @@ import picocli.CommandLine.Spec;
         "",
         "Each move is a planned hand-over: no data is lost, and appends pause for a few milliseconds. Run the command on " +
             "either node. It considers the markets for which that node is owner or standby, and skips those that are not live " +
-            "at W=2."},
+            "at W=2. The output market of a state machine moves with its command market, and is not counted."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:ownership is balanced",
@@ -61,16 +66,19 @@ public final class RebalanceCommand implements Callable<Integer>
     private boolean isRefused;
 
     @Override
-    public Integer call()
+    public Integer call() throws IOException
     {
         final long timeoutNs = options.timeoutNs();
         try (BelayClient client = options.connect())
         {
             final String self = client.nodeName();
+            final Set<String> outputMarkets = KnownMachine.read(new MachineFiles(Path.of(options.aeronDirectory()), self).list())
+                .stream().filter(KnownMachine::isRequired).map(KnownMachine::outputMarket).collect(Collectors.toSet());
             final List<RebalancePlan.MarketPlacement> placements = PublishedMarkets.awaitStable(options.aeronDirectory(), self)
                 .stream()
                 .filter((market) -> PublishedMarkets.isChangingRole(market) ||
                     (!market.isSpare() && (self.equals(market.owner()) || self.equals(market.standby()))))
+                .filter((market) -> !outputMarkets.contains(market.name()))
                 .map((market) -> placement(market, self))
                 .toList();
             if (placements.isEmpty())

@@ -42,9 +42,9 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
         "0:WELL: the cluster is healthy",
         "1:AT RISK: all markets accept appends, but a node, replica, coordinator or required service is unavailable, or a " +
-            "backup is not OK",
+            "backup is not OK, or a state machine has a problem or no ready standby",
         "2:invalid command line or configuration",
-        "4:DOWN: a market does not accept appends, or the coordinators have no leader",
+        "4:DOWN: a market does not accept appends, a state machine has no primary, or the coordinators have no leader",
         "74:standard output cannot be written"},
     footerHeading = "%n",
     footer = {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Stack;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.UnreachableException;
@@ -14,6 +15,7 @@ import io.belay.cli.status.StatusText;
 import io.belay.fanout.ObservedReader;
 import io.belay.node.cli.ExitCodes;
 import io.belay.runner.ReplicaStatus;
+import io.belay.runner.internal.MachineFiles;
 import io.belay.transport.DriverNodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -128,6 +130,11 @@ public final class ReadersCommand
                     " (for a remote reader, that is the process of its server): stop the reader first");
 
                 return ExitCodes.NEGATIVE;
+            }
+
+            if (null != replica && name.contains("@"))
+            {
+                new MachineFiles(directory, replica.node()).retire(replica.market(), TimeUnit.SECONDS.toNanos(5));
             }
 
             spec.commandLine().getOut().println("forgot reader '" + StatusText.oneLine(name) + "': journal files are no longer " +

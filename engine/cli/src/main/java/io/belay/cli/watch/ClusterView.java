@@ -73,7 +73,8 @@ public record ClusterView(
             unavailableCount > 0 && unavailableCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
         final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
         final List<MarketView> markets = rows.entrySet().stream()
-            .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes)).toList();
+            .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes))
+            .map(new ServiceHealth(nodes)::apply).toList();
 
         return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
     }

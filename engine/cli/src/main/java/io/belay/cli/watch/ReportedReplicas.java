@@ -23,8 +23,9 @@ public final class ReportedReplicas
      * @param role    its role.
      * @param txid    the last txid that it has applied, or a question mark.
      * @param problem its problem, or an empty string.
+     * @param isRequired whether its node expects it to run.
      */
-    public record Row(String name, String role, String txid, String problem)
+    public record Row(String name, String role, String txid, String problem, boolean isRequired)
     {
     }
 
@@ -59,10 +60,10 @@ public final class ReportedReplicas
         {
             return list.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject).map((replica) -> new Row(
                 text(replica, "replica", "?"), text(replica, "role", "UNKNOWN"), text(replica, "txid", "?"),
-                text(replica, "problem", ""))).toList();
+                text(replica, "problem", ""), Boolean.parseBoolean(text(replica, "required", "")))).toList();
         }
 
-        return null == list ? List.of() : List.of(new Row("?", "UNKNOWN", "?", MALFORMED));
+        return null == list ? List.of() : List.of(new Row("?", "UNKNOWN", "?", MALFORMED, false));
     }
 
     private static String text(final JsonObject object, final String key, final String fallback)

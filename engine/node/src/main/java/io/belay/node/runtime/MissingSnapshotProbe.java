@@ -25,7 +25,13 @@ final class MissingSnapshotProbe implements TaskMonitor.Probe
         this.journal = journal;
         replicated = config.markets().stream()
             .filter((market) -> 2 == market.w() && !config.plainStreams().contains(market.name()))
-            .collect(Collectors.toMap(MarketDefinition::marketId, MarketDefinition::name, (first, second) -> first));
+            .collect(Collectors.toConcurrentMap(MarketDefinition::marketId, MarketDefinition::name, (first, second) -> first));
+    }
+
+    /** Stops watching a market whose standby needs no snapshot. */
+    void ignore(final long marketId)
+    {
+        replicated.remove(marketId);
     }
 
     void onNewestSnapshot(final long marketId, final StoredSnapshot snapshot)

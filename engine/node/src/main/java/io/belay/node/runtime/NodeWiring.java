@@ -276,6 +276,7 @@ public final class NodeWiring implements AutoCloseable
         final MarketEvents events = new MarketEvents(eventLog, totals, nodeAndCoordinatorNames(), nanoClock);
         replication.owner().events(events);
         final MarketTable table = wireMarkets(events);
+        wireStateMachines();
         replication.open();
         if (null != files)
         {
@@ -319,6 +320,23 @@ public final class NodeWiring implements AutoCloseable
         publishClientAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
+    }
+
+    private void wireStateMachines()
+    {
+        final MachineMarkets markets = new MachineMarkets(
+            roles.stream().map(MarketRoles::effective).toList(), config.leaseReads().keySet(), replication, live,
+                missingSnapshots);
+        final MachineRegistry registry =
+            new MachineRegistry(config, Path.of(aeronStreams.directoryName()), replication.owner().machines(), nanoClock,
+                markets);
+        replication.journal().announceReadiness();
+        registry.load(errors.logger());
+        markets.runJournalTasks(); // The promises of the previous process must hold from the first message on.
+        ownerGauges.add(markets::runOwnerTasks);
+        journalGauges.add(markets::runJournalTasks);
+        readerAgents.add(registry);
+        tasks.watch("state-machines", registry::problem);
     }
 
     private void wirePool(final NodeGauges gauges)

@@ -40,6 +40,7 @@ final class ScrubAgent implements Agent, ScrubListener
     private final RepairAgent repairAgent;
     private final SnapshotAgent snapshotAgent;
     private final LiveLogWriter live;
+    private final FileSnapshotStore snapshots;
     private final Reporting reporting;
     private final Map<Path, Long> foundNsByFile = new HashMap<>();
 
@@ -57,6 +58,7 @@ final class ScrubAgent implements Agent, ScrubListener
         final Reporting reporting)
     {
         this.live = live;
+        this.snapshots = snapshots;
         this.reporting = reporting;
         intervalMs = config.scrubIntervalMs();
         scrubber = new Scrubber(journal, snapshots, config.directory(), intervalMs, SystemEpochClock.INSTANCE, this);
@@ -88,9 +90,15 @@ final class ScrubAgent implements Agent, ScrubListener
     public int doWork()
     {
         final long unreadable = live.takeUnreadableSequence();
-        if (0 != unreadable)
+        if (unreadable > 0)
         {
             scrubber.checkNow(unreadable);
+        }
+        else if (unreadable < 0)
+        {
+            // A reader reports a damaged snapshot as the market's id with the sign bit set.
+            snapshots.marketIds().stream().filter((id) -> unreadable == (id | Long.MIN_VALUE))
+                .map((id) -> snapshots.newest(id, 0)).filter(Objects::nonNull).forEach(scrubber::checkNow);
         }
 
         final boolean wasPaused = scrubber.isPaused();

@@ -5,20 +5,25 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 import io.belay.node.NodeStatus;
 import io.belay.runner.ReplicaStatus;
 import io.belay.runner.Role;
+import io.belay.runner.internal.KnownMachine;
+import io.belay.runner.internal.MachineFiles;
 import io.belay.support.text.JsonLine;
 
 /**
  * A replica of a state machine, as the monitoring tools show it. A number that is unknown or stale is null.
  *
- * @param status what the replica has published.
+ * @param status     what the replica has published.
+ * @param isRequired whether its node expects it to run until an operator retires it.
  */
-public record ObservedReplica(ReplicaStatus status)
+public record ObservedReplica(ReplicaStatus status, boolean isRequired)
 {
     /** The JSON key of a node's list of replicas. */
     public static final String JSON_KEY = "stateMachineReplicas";
@@ -27,6 +32,11 @@ public record ObservedReplica(ReplicaStatus status)
     public enum State
     {
         PRIMARY, STANDBY, READ_ONLY, RECOVERING, STALLED, STOPPED, FAILED, UNKNOWN
+    }
+
+    public ObservedReplica(final ReplicaStatus status)
+    {
+        this(status, false);
     }
 
     /** Returns the replicas of a node, which need not be running. */
@@ -43,8 +53,15 @@ public record ObservedReplica(ReplicaStatus status)
     {
         try
         {
-            return ReplicaStatus.in(driverDirectory).stream()
-                .filter((status) -> status.node().isEmpty() || status.node().equals(node)).map(ObservedReplica::new).toList();
+            final MachineFiles files = new MachineFiles(driverDirectory, node);
+            final Map<String, ObservedReplica> replicas = new TreeMap<>();
+            ReplicaStatus.in(driverDirectory).stream().filter((status) -> status.node().isEmpty() || status.node().equals(node))
+                .forEach((status) -> replicas.put(status.name(), new ObservedReplica(status)));
+            KnownMachine.read(files.list()).stream().filter(KnownMachine::isRequired).map(KnownMachine::market)
+                .forEach((market) -> replicas.compute(files.replicaName(market), (name, seen) ->
+                    new ObservedReplica((null == seen ? unknown(market, name, "has not been started") : seen).status, true)));
+
+            return List.copyOf(replicas.values());
         }
         catch (final NoSuchFileException | NotDirectoryException ex)
         {
@@ -175,5 +192,6 @@ public record ObservedReplica(ReplicaStatus status)
         line.numberOrNull("divergedFromTxid", last(ReplicaStatus::divergedFromTxid));
         line.numberOrNull("divergedToTxid", last(ReplicaStatus::divergedToTxid));
         line.lead("problem", problem().isEmpty() ? null : problem());
+        line.flag("required", isRequired);
     }
 }

@@ -1,0 +1,2 @@
+/** The commands for replicated state machines. */
+package io.belay.cli.engine;
