@@ -1204,6 +1204,52 @@ tests:
             exp_annotations:
               summary: "The state machine of market ORDERS has 900 outputs that are not yet in its output market."
               runbook: "/usr/share/doc/belay/manual/runbooks/state-machine.md#outputs-are-stuck"
+  - name: A ready primary reports a problem, which is then resolved
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_up{job="belay",node="alpha"}', values: 1x10 }
+      - { series: 'belay_market_info{job="belay",market="ORDERS",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="ORDERS",replica="ORDERS@alpha"}', values: 1 0x7 1x1 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="ORDERS",replica="ORDERS@alpha"}', values: 1x10 }
+      - { series: 'belay_runner_primary{job="belay",node="alpha",market="ORDERS",replica="ORDERS@alpha"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineUnhealthy",alertstate="firing"})
+        eval_time: 5m
+      - expr: count(ALERTS{alertname="BelayStateMachineUnhealthy",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayStateMachineUnhealthy",alertstate="firing"})
+        eval_time: 10m
+  - name: Replicas have problems that other alerts cover
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_up{job="belay",node="alpha"}', values: 1x10 }
+      - { series: 'belay_node_up{job="belay",node="beta"}', values: 0x10 }
+      - { series: 'belay_market_info{job="belay",market="A",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="A",replica="A@alpha"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="A",replica="A@alpha"}', values: 0x10 }
+      - { series: 'belay_market_info{job="belay",market="B",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="B",replica="B@alpha"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="B",replica="B@alpha"}', values: 1x10 }
+      - { series: 'belay_runner_diverged_to_txid{job="belay",node="alpha",market="B",replica="B@alpha"}', values: 9x10 }
+      - { series: 'belay_market_info{job="belay",market="C",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="C",replica="C@alpha"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="C",replica="C@alpha"}', values: 1x10 }
+      - { series: 'belay_runner_lag_seconds{job="belay",node="alpha",market="C",replica="C@alpha"}', values: 20x10 }
+      - { series: 'belay_market_info{job="belay",market="D",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="D",replica="D@alpha"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="D",replica="D@alpha"}', values: 1x10 }
+      - { series: 'belay_runner_primary{job="belay",node="alpha",market="D",replica="D@alpha"}', values: 1x10 }
+      - { series: 'belay_runner_pending_outputs{job="belay",node="alpha",market="D",replica="D@alpha"}', values: 5x10 }
+      - { series: 'belay_market_info{job="belay",market="E",role="owner",state="LIVE"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="beta",market="E",replica="E@beta"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="beta",market="E",replica="E@beta"}', values: 1x10 }
+      - { series: 'belay_market_info{job="belay",market="F",role="owner",state="WAITING"}', values: 1x10 }
+      - { series: 'belay_runner_healthy{job="belay",node="alpha",market="F",replica="F@alpha"}', values: 0x10 }
+      - { series: 'belay_runner_ready{job="belay",node="alpha",market="F",replica="F@alpha"}', values: 1x10 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayStateMachineUnhealthy",alertstate="firing"})
+        eval_time: 8m
   - name: A primary that has another problem stores its outputs
     interval: 15s
     input_series:

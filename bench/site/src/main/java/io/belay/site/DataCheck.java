@@ -79,10 +79,9 @@ final class DataCheck
     }
 
     static List<String> trades(final long seed, final long orderCount, final List<EngineGateway.Received> replies,
-        final List<Frame> log, final List<Trade> trades)
+        final List<Long> frameTimesMs, final List<Trade> trades)
     {
-        final ReferenceRun reference = ReferenceRun.of(new EngineRequests(null, seed), orderCount, replies,
-            log.stream().map((frame) -> frame.hlc() >>> HLC_COUNTER_BITS).toList());
+        final ReferenceRun reference = ReferenceRun.of(new EngineRequests(null, seed), orderCount, replies, frameTimesMs);
 
         return Stream.of(
             described("not every order has one reply", ReferenceRun.replyOrderViolation(orderCount, replies)),

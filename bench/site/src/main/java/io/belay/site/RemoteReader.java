@@ -1,10 +1,12 @@
 package io.belay.site;
 
 import io.belay.bench.audit.Frame;
+import io.belay.bench.demo.ReferenceRun;
 import io.belay.bench.flow.OrderEvent;
 import io.belay.bench.matching.Trade;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
+import io.belay.fanout.FrameHandler;
 import io.belay.fanout.ReadPosition;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,6 +28,8 @@ final class RemoteReader extends ClientThread
     private final Map<String, List<Frame>> frames = new HashMap<>();
     private final List<Trade> trades = new ArrayList<>();
     private final List<String> feed = new ArrayList<>();
+    private final List<Long> orderTimesMs = new ArrayList<>();
+    private final FrameHandler orderTimes = ReferenceRun.timesInto(orderTimesMs);
     private final OrderEvent event = new OrderEvent();
     private final Crc32c crc = new Crc32c();
     private volatile Map<String, ReadPosition> positions;
@@ -72,6 +76,11 @@ final class RemoteReader extends ClientThread
         {
             trades.add(Trade.decode(bytes));
         }
+        else if (SiteSetup.ORDERS.equals(frame.market()) && frame.txid() == orderTimesMs.size() + 1L)
+        {
+            orderTimes.onFrame(frame);
+        }
+
         else if (SiteSetup.FEED.equals(frame.market()))
         {
             feed.add(new String(bytes, UTF_8));
@@ -91,6 +100,12 @@ final class RemoteReader extends ClientThread
     synchronized List<Frame> frames(final String market)
     {
         return List.copyOf(frames.get(market));
+    }
+
+    /** Returns the engine's time at each frame of its log. Empty unless the reader has started at the first one. */
+    synchronized List<Long> orderTimesMs()
+    {
+        return List.copyOf(orderTimesMs);
     }
 
     synchronized List<Trade> trades()

@@ -189,7 +189,7 @@ final class SiteRun
         checkOnceRead(Check.WRITES, () -> DataCheck.appends(load.trader().history().appends(0), reader.frames(SiteSetup.QUOTES)));
         checkOnceRead(Check.WRITES, () -> DataCheck.feed(load.redis().acknowledged(), reader.feed()));
         checkOnceRead(Check.TRADES, () -> DataCheck.trades(
-            plan.seed(), load.orders().sentCount(), load.orders().replies(), reader.frames(SiteSetup.ORDERS), reader.trades()));
+            plan.seed(), load.orders().sentCount(), load.orders().replies(), reader.orderTimesMs(), reader.trades()));
         timeline.complete(Check.TRADES, load.orders().sentCount() + " orders, " + reader.trades().size() + " trades");
         reader.stop();
         Wait.require(reader::hasStopped, () -> "the reader has not stopped");

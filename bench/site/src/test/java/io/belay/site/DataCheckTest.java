@@ -13,6 +13,7 @@ import io.belay.runner.Reply;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -75,7 +76,7 @@ class DataCheckTest
     void shouldFindAMissingReplyOrTrade()
     {
         final int count = 500;
-        final List<Frame> log = IntStream.rangeClosed(1, count).mapToObj((txid) -> frame(txid, 0)).toList();
+        final List<Long> log = Collections.nCopies(count, 0L);
         final ReferenceRun run = ReferenceRun.of(new EngineRequests(null, 1), count, List.of(), List.of());
         final List<EngineGateway.Received> replies = IntStream.rangeClosed(1, count)
             .mapToObj((i) -> new EngineGateway.Received(i, Reply.Code.OK, i, run.responses().get(i - 1))).toList();

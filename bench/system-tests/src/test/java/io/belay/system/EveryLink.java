@@ -124,7 +124,12 @@ public final class EveryLink
 
         assertEquals(0, run("files", "pull", "--config", config));
         assertTrue(CommandRun.of("files", "verify", "--config", config).out().contains("good=1"));
-        Await.until("the cluster is healthy", () -> 0 == run("cluster", "status", "--config", config));
+        Await.until("only the state machine lacks a standby", () ->
+        {
+            final CommandRun status = CommandRun.of("cluster", "status", "--config", config);
+
+            return 1 == status.code() && status.out().contains("no ready standby") && !status.out().contains("AWAY");
+        });
     }
 
     private static void append(final String driver)

@@ -25,6 +25,7 @@ import io.belay.runner.Replica;
 import io.belay.runner.ReplicaStatus;
 import io.belay.runner.Role;
 import io.belay.runner.StateMachine;
+import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,7 @@ class ReleasedStateMachineTest
             ConcurrentGateway gateway = ConcurrentGateway.connect(gatewayAt(driver)))
         {
             assertEquals("{anna=105, ben=31}", gateway.submit("deposit ben 1").join().text(), released::output);
+            Await.until("the standby is ready", () -> Role.STANDBY == current.role(), current::status);
             handOver(ALPHA, BETA);
             assertEquals("{anna=105, ben=33}", gateway.submit("deposit ben 2").join().text());
             assertEquals(Role.PRIMARY, current.role());

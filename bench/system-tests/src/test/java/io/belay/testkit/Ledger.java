@@ -1,7 +1,11 @@
 package io.belay.testkit;
 
+import io.belay.runner.Answer;
+import io.belay.runner.CloseReason;
 import io.belay.runner.Command;
+import io.belay.runner.Payload;
 import io.belay.runner.Role;
+import io.belay.runner.Session;
 import io.belay.runner.StateMachine;
 import io.belay.runner.Step;
 
@@ -16,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 class Ledger implements StateMachine
 {
     final List<Role> roles = new CopyOnWriteArrayList<>();
+    final List<String> closedSessions = new CopyOnWriteArrayList<>();
     volatile long total;
     volatile int commandCount;
     volatile int snapshotCount;
@@ -49,6 +54,11 @@ class Ledger implements StateMachine
             case "add" -> step.reply(add(Long.parseLong(words[1]), step));
             case "later" -> step.schedule(Long.parseLong(words[1]), step.timeMs() + Long.parseLong(words[2]));
             case "bytes" -> step.reply(new byte[Integer.parseInt(words[1])]);
+            case "tell" -> step.reply(Boolean.toString(step.send(words[1], words[2])));
+            case "time" -> step.reply(Long.toString(step.timeMs()));
+            case "who" -> step.reply(command.session().principal());
+            case "quit" -> step.reply(Boolean.toString(step.close(command.session())));
+            case "event" -> step.publish(new byte[Integer.parseInt(words[1])]);
             default -> throw new IllegalArgumentException("unknown command " + words[0]);
         }
     }
@@ -57,6 +67,18 @@ class Ledger implements StateMachine
     public void onTimer(final long id, final Step step)
     {
         add(id, step);
+    }
+
+    @Override
+    public void onSessionClose(final Session session, final CloseReason reason, final Step step)
+    {
+        closedSessions.add(session.gateway() + " " + reason);
+    }
+
+    @Override
+    public void onQuery(final Payload query, final Answer answer)
+    {
+        answer.reply(Long.toString(total / Long.parseLong(query.text())));
     }
 
     String add(final long amount, final Step step)

@@ -15,9 +15,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.fixture.Cluster;
 import io.belay.fixture.SharedCluster;
+import io.belay.runner.Answer;
 import io.belay.runner.Command;
 import io.belay.runner.ConcurrentGateway;
 import io.belay.runner.Gateway;
+import io.belay.runner.Payload;
 import io.belay.runner.Replica;
 import io.belay.runner.ReplicaStatus;
 import io.belay.runner.Reply;
@@ -409,7 +411,7 @@ class ReplicaTest
     }
 
     @Test
-    void shouldNotAllocateForACommand()
+    void shouldNotAllocateForACommandAMessageOrAQuery()
     {
         final Replica replica = site.closeLater(Replica.open(site.at(ALPHA), new Ledger()
         {
@@ -418,9 +420,18 @@ class ReplicaTest
             {
                 step.reply(command.buffer(), 0, command.length());
                 step.schedule(command.sequence() % 8, Long.MAX_VALUE);
+                step.scheduleAfter(8 + command.sequence() % 8, Long.MAX_VALUE);
+                step.send(command.session().id(), command.buffer(), 0, command.length());
+            }
+
+            @Override
+            public void onQuery(final Payload query, final Answer answer)
+            {
+                answer.reply(query.buffer(), 0, query.length());
             }
         }));
-        final CompletableFuture<Gateway> connecting = CompletableFuture.supplyAsync(() -> Gateway.connect(site.gateway()));
+        final CompletableFuture<Gateway> connecting =
+            CompletableFuture.supplyAsync(() -> Gateway.connect(site.gateway().messageHandler((message) -> { })));
         Await.until("the gateway is connected", () -> replica.await(1_000_000) >= 0 && connecting.isDone());
         final Gateway gateway = site.closeLater(connecting.join());
         final UnsafeBuffer command = new UnsafeBuffer(new byte[64]);
@@ -431,6 +442,7 @@ class ReplicaTest
         for (int round = 0; round < 50 && least > 0; round++)
         {
             final long before = threads.getCurrentThreadAllocatedBytes();
+            gateway.query(command, 0, 64);
             for (int sent = 0; sent < 2_000 || gateway.inFlight() > 0; )
             {
                 sent += sent < 2_000 && gateway.inFlight() < 256 && gateway.offer(command, 0, 64) > 0 ? 1 : 0;

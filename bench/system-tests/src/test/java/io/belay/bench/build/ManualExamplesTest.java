@@ -42,7 +42,7 @@ class ManualExamplesTest
 {
     private static final String TUTORIAL = "engine/docs/tutorial/";
     private static final List<String> TUTORIAL_PAGES =
-        List.of("two-nodes.md", "append.md", "read.md", "failover.md", "key-value-store.md");
+        List.of("two-nodes.md", "append.md", "read.md", "failover.md", "key-value-store.md", "order-book.md");
     /** DemoTest runs the first of these, and the second runs this test. */
     private static final Pattern EXEMPT = Pattern.compile("(scripts/belay demo|scripts/test) *(#.*)?");
     private static final Pattern BACKGROUND = Pattern.compile(".* & \\w+=\\$!");

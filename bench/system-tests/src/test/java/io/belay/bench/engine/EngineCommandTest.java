@@ -44,7 +44,7 @@ final class EngineCommandTest
         "--snapshot-mb 0 | --snapshot-mb must be from 1 to 500, but is 0",
         "--snapshot-mb 501 | --snapshot-mb must be from 1 to 500, but is 501",
         "--rate 0 | --rate must be from 1 to 1000000, but is 0",
-        "--only put | choose from latency, cluster, rate, allocation, snapshot, failover"})
+        "--only put | choose from latency, cluster, rate, sessions, allocation, snapshot, failover"})
     void shouldRefuseInvalidOptionsBeforeStartingAnything(final String options, final String message)
     {
         assertEquals(2, run(options), out::toString);
@@ -89,11 +89,11 @@ final class EngineCommandTest
         }
 
         final List<Goal> goals = BenchJson.readBench(json).goals();
-        assertEquals(List.of(1.3, 0.6, 0.6, 0.0, 2.0, 800.0), goals.stream().map(Goal::must).toList());
-        assertEquals(List.of(1.1, 0.3, 0.9, 0.0, 1.1, 550.0), goals.stream().map(Goal::aim).toList());
-        assertEquals(List.of(1, 0, 1, 1, 1, 1), goals.stream().map(Goal::rounds).toList(), out::toString);
+        assertEquals(List.of(1.3, 0.6, 0.6, 1.2, 0.3, 0.0, 2.0, 800.0), goals.stream().map(Goal::must).toList());
+        assertEquals(List.of(1.1, 0.3, 0.9, 1.0, 0.1, 0.0, 1.1, 550.0), goals.stream().map(Goal::aim).toList());
+        assertEquals(List.of(1, 0, 1, 1, 1, 1, 1, 1), goals.stream().map(Goal::rounds).toList(), out::toString);
         assertTrue(goals.get(1).note().contains("not-built.jar is missing"), out::toString);
-        assertTrue(goals.get(5).value() > 100, out::toString);
+        assertTrue(goals.get(7).value() > 100, out::toString);
         assertTrue(Files.readString(html).contains(goals.get(0).name()));
         try (Stream<Path> remaining = Files.list(directory.resolve("run")))
         {
