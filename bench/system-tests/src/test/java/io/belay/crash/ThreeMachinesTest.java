@@ -40,6 +40,7 @@ class ThreeMachinesTest
     private static final String THIRD = "third";
     /** The number of acknowledgements that counts as progress. */
     private static final int PROGRESS = 50;
+    private static final long STEADY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final TraderOutput acks = new TraderOutput();
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -125,14 +126,19 @@ class ThreeMachinesTest
         services.awaitCoordinators();
     }
 
+        /**
+     * Waits for a steady flow of acknowledgements. A former owner whose disk recovers sends a burst of them at W=2, for frames
+     * that both nodes already have, while the new owner still runs at W=1.
+     */
     private void awaitAppends(final int w)
     {
         final int count = acks.count();
+
         services.await("no appends are acknowledged at W=" + w, () ->
         {
             assertTrue(trader.isAlive(), services::toString);
 
-            return acks.count() > count + PROGRESS && w == acks.last().w();
+            return acks.count() > count + PROGRESS && w == acks.last().w() && acks.steadyDurationNs() > STEADY_NS;
         });
     }
 

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 final class TraderOutput
 {
     private final List<Ack> acks = new ArrayList<>();
-    private long longestPauseNs;
+        private long longestPauseNs;
+    private long steadySinceNs;
 
     record Ack(long number, long txid, int w, long timeNs)
     {
@@ -26,6 +27,7 @@ final class TraderOutput
         final Ack ack =
             new Ack(Long.parseLong(fields[0]), Long.parseLong(fields[2]), Integer.parseInt(fields[3]), Long.parseLong(fields[4]));
         longestPauseNs = acks.isEmpty() ? 0 : Math.max(longestPauseNs, ack.timeNs() - last().timeNs());
+        steadySinceNs = acks.isEmpty() || ack.w() != last().w() ? ack.timeNs() : steadySinceNs;
 
         return acks.add(ack);
     }
@@ -38,6 +40,12 @@ final class TraderOutput
     synchronized Ack last()
     {
         return acks.get(acks.size() - 1);
+    }
+
+        /** Returns for how long the acknowledgements have had the W of the last one. */
+    synchronized long steadyDurationNs()
+    {
+        return last().timeNs() - steadySinceNs;
     }
 
     synchronized List<Ack> all()
