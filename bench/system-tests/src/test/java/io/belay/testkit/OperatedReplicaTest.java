@@ -255,6 +255,25 @@ class OperatedReplicaTest
     }
 
     @Test
+    void shouldPublishAgainWhatTheOutputMarketLosesWhileThePrimaryRuns()
+    {
+        cluster.with("belay.market.w", "1").with("belay.market.TRADES.owner", BETA).common().remove("belay.market.standby");
+        cluster.start(ALPHA);
+        cluster.start(BETA);
+        final Replica replica = start(ALPHA, Role.PRIMARY);
+        final long txid = replica.submit("add 1").join().txid();
+        awaitStatus(replica, "it is stored", (status) -> status.txid() >= txid && 0 == status.pendingOutputCount());
+
+        cluster.beta().close();
+        IoUtil.delete(cluster.directoryOf(BETA).toFile(), false);
+        replica.submit("add 1").join();
+        cluster.start(BETA);
+
+        Await.until("the last output is stored", () -> trades(BETA).contains("2"), replica::status);
+        assertEquals(List.of("1", "2"), trades(BETA));
+    }
+
+    @Test
     void shouldResynchroniseAnOutputMarketWhoseFirstFramesAreDeleted()
     {
         cluster.with("belay.journal.retention.bytes", "4m").startNodes();

@@ -743,6 +743,7 @@ public final class BelayClient implements AutoCloseable
         LinkConfig link;
         long clientId;
         boolean isNewClient;
+        boolean endsAfterLoss;
         String clientName = "client-" + ProcessHandle.current().pid();
         int window = 1024;
         int resendBufferLength;
@@ -1052,6 +1053,7 @@ public final class BelayClient implements AutoCloseable
                 .errorHandler(errorHandler);
 
             copy.isNewClient = isNewClient || 0 == clientId;
+            copy.endsAfterLoss = endsAfterLoss;
             copy.park = park;
             copy.heldHandler = heldHandler;
             copy.remoteNodes.putAll(remoteNodes);

@@ -43,6 +43,7 @@ final class ClientCore implements Session.Listener
     private int claimLengthMax;
     /** The highest sequence that any open market has stored for this client id, possibly from an earlier process. */
     private long highestUsedSequence;
+    private long highestDurableSequence;
     private boolean isPolling;
     private boolean isBurstAnnounced;
 
@@ -526,7 +527,11 @@ final class ClientCore implements Session.Listener
         if (ownerLocator.onMarketOpened(session, code, market, epoch, ownerName, nowNs))
         {
             restrictTo(session);
-            if (null != autoResender)
+            if (context.endsAfterLoss && lastSequence < highestDurableSequence)
+            {
+                end.terminate(BelayException.Code.NODE_LOST, "the new owner may lack acknowledged appends" + RECONNECT);
+            }
+            else if (null != autoResender)
             {
                 autoResender.restart(market, nowNs);
                 outcomeDispatcher.explicitRetries().restart(market, nowNs);
@@ -544,6 +549,11 @@ final class ClientCore implements Session.Listener
         if (null != market && market.ownerLocation().isAt(session))
         {
             onRefused(market, received.kind, code, nowNs);
+        }
+
+        if (context.endsAfterLoss && OutcomeKind.DURABLE == received.kind)
+        {
+            highestDurableSequence = Math.max(highestDurableSequence, received.clientSequence);
         }
 
         return outcomeDispatcher.onOutcome(received, session.isRemote(), nowNs);
