@@ -93,6 +93,27 @@ class SessionsTest
             () -> usesLease == (gateway.query("1").join().txid() == gateway.query("2").join().txid()));
     }
 
+    @Test
+    void shouldNotRunTheRetriesThatArriveDuringASlowQuery()
+    {
+        site.start(site.at(ALPHA), new Ledger()
+        {
+            @Override
+            public void onQuery(final Payload query, final Answer answer)
+            {
+                received.add(query.text());
+                final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(query.text()));
+                Await.until("the query has taken its time", () -> System.nanoTime() - endNs >= 0);
+            }
+        }, Role.PRIMARY);
+        final ConcurrentGateway gateway = site.connect();
+
+        gateway.query("700").join();
+        gateway.query("0").join();
+
+        assertEquals(0, received.lastIndexOf("700"), received::toString);
+    }
+
     /** As in https://github.com/ClickHouse/ClickHouse/issues/116690, a client must be told that its session has ended. */
     @Test
     void shouldCloseASilentSessionAndKeepItsMessagesForTheNextOne()

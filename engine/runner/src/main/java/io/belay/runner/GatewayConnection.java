@@ -26,6 +26,8 @@ final class GatewayConnection extends ServerSession
     boolean isStatusPending;
     boolean isClosed;
     int queryCount;
+    /** The number of the last query that was accepted, or 0 if that was discarded. */
+    long lastQuery;
     long answered;
     long sent;
     long lastMessage = NO_MESSAGES;
@@ -36,6 +38,10 @@ final class GatewayConnection extends ServerSession
     private final boolean isLocal;
     /** Since when the gateway has confirmed nothing although it was sent something. */
     private long waitingSinceNs;
+    private long lastReceivedQuery;
+    /** The query with which the gateway's retries begin although it is no longer queued, or 0, and since when they do. */
+    private long repeatedQuery;
+    private long repeatingSinceNs;
 
     GatewayConnection(
         final OutboundStream replies, final String name, final long instance, final int sourceId, final boolean isLocal)
@@ -79,6 +85,31 @@ final class GatewayConnection extends ServerSession
         {
             sender.silentNs = 0;
         }
+    }
+
+    /**
+     * Returns whether to run a query. Retries pile up while a slow query runs, and arrive at once after its answer. Only if they
+     * keep coming has the answer been lost.
+     */
+    boolean acceptQuery(final long number, final long nowNs)
+    {
+        if (number <= lastReceivedQuery && number <= lastQuery - queryCount && number != repeatedQuery)
+        {
+            repeatedQuery = number;
+            repeatingSinceNs = nowNs;
+        }
+
+        lastReceivedQuery = number;
+        final boolean isLost = number == repeatedQuery && nowNs - repeatingSinceNs >= RESEND_NS;
+        if (queryCount == QueryWindow.SIZE || (number <= lastQuery && !isLost))
+        {
+            return false;
+        }
+
+        repeatedQuery = isLost ? 0 : repeatedQuery;
+        lastQuery = number;
+
+        return true;
     }
 
     @Override

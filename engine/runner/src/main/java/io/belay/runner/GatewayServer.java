@@ -108,7 +108,7 @@ final class GatewayServer implements AutoCloseable
         {
             final GatewayConnection connection = connections.find(query.wrapAndApplyHeader(buffer, offset, header).connection());
             if (null != connection && connection.isFrom(sourceId, isLocal) && connection.hasSession() &&
-                connection.sender.isOpen())
+                connection.sender.isOpen() && connection.acceptQuery(query.number(), nowNs))
             {
                 queries.add(connection, buffer, offset, length);
             }

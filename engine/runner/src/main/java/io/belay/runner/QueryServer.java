@@ -66,15 +66,12 @@ final class QueryServer
         this.usesLease = usesLease;
     }
 
-    /** Queues a valid RunnerQuery, unless its gateway has too many. The gateway repeats a query that gets no answer. */
+    /** Queues a valid RunnerQuery that its connection has accepted. The gateway repeats a query that gets no answer. */
     void add(final GatewayConnection connection, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (connection.queryCount < QueryWindow.SIZE)
-        {
-            connection.queryCount++;
-            connections.add(connection);
-            queries.add(buffer, offset, length);
-        }
+        connection.queryCount++;
+        connections.add(connection);
+        queries.add(buffer, offset, length);
     }
 
     /** Handles a tick without a term. If it is a barrier of this replica, it names the last query that preceded it. */
@@ -112,6 +109,10 @@ final class QueryServer
             if (isPrimary && !connection.isClosed)
             {
                 respond(connection);
+            }
+            else
+            {
+                connection.lastQuery = 0;
             }
 
             queries.removeUpTo(queries.first());
