@@ -157,6 +157,16 @@ final class GatewayTable
         changeCount++;
     }
 
+    /** Once the backlogs are large, removes the anonymous gateways that have left one behind. They cannot come back. */
+    void removeAbandonedBacklogs()
+    {
+        if (backlogBytes > BACKLOG_BYTES_MAX)
+        {
+            ofKind(true).filter((sender) -> !sender.isOpen() && !sender.isAnnounced && sender.messages.size() > 0).toList()
+                .forEach(this::remove);
+        }
+    }
+
     /** Adds a record to a gateway's messages and returns its offset, or returns -1 if the backlog is full. */
     int reserveMessage(final Sender sender, final int length)
     {

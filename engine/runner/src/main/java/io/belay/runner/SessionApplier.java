@@ -57,6 +57,7 @@ final class SessionApplier
             return;
         }
 
+        table.removeAbandonedBacklogs();
         close(sender, SessionCode.CLOSED, CloseReason.REPLACED);
         table.open(sender, request.instance, new Session(state.txid, request.name, request.principal));
         sender.received = 0 == request.firstSequence ? sender.replies.last() : request.firstSequence - 1;

@@ -76,6 +76,25 @@ class SessionApplierTest
         }
     }
 
+    @Test
+    void shouldNotCollectTheBacklogsOfAnAnonymousGatewayThatKeepsCrashing()
+    {
+        final byte[] longest = new byte[Message.LENGTH_MAX];
+        replica.script = (text, step) ->
+        {
+            final long receiver = Long.parseLong(text);
+            IntStream.range(0, GatewayTable.BACKLOG_BYTES_MAX / longest.length).forEach((i) -> step.send(receiver, longest));
+            step.close(replica.state.gateways.findSession(receiver).session);
+        };
+
+        for (int i = 0; i < 3; i++)
+        {
+            replica.submitAs("desk", session, Long.toString(replica.openAs("", "", 0)));
+        }
+
+        assertEquals(2, replica.state.gateways.size());
+    }
+
     /** As in https://github.com/atomix/copycat/pull/293, a client must not wait for a message that no replica has. */
     @Test
     void shouldResumeOnlyAtAMessageThatIsKept()
