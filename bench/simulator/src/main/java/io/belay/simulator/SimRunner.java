@@ -411,7 +411,7 @@ final class SimRunner
         }
 
         await(Property.OUTPUTS, "the output market does not follow the state machine", this::areMarketsTogether);
-                maySessionsTimeOut = true;
+        maySessionsTimeOut = true;
         checkLateRequestsForSessionsAreIgnored();
     }
 

@@ -126,7 +126,7 @@ class ThreeMachinesTest
         services.awaitCoordinators();
     }
 
-        /**
+    /**
      * Waits for a steady flow of acknowledgements. A former owner whose disk recovers sends a burst of them at W=2, for frames
      * that both nodes already have, while the new owner still runs at W=1.
      */

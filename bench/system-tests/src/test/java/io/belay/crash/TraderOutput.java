@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 final class TraderOutput
 {
     private final List<Ack> acks = new ArrayList<>();
-        private long longestPauseNs;
+    private long longestPauseNs;
     private long steadySinceNs;
 
     record Ack(long number, long txid, int w, long timeNs)
@@ -42,7 +42,7 @@ final class TraderOutput
         return acks.get(acks.size() - 1);
     }
 
-        /** Returns for how long the acknowledgements have had the W of the last one. */
+    /** Returns for how long the acknowledgements have had the W of the last one. */
     synchronized long steadyDurationNs()
     {
         return last().timeNs() - steadySinceNs;

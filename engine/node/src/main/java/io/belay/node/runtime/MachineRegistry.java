@@ -127,26 +127,24 @@ final class MachineRegistry implements Agent
         polledNs = nowNs;
         final long lastModifiedMs = driverDirectory.lastModified();
         dueScans = lastModifiedMs == modifiedMs ? dueScans : SCANS_PER_CHANGE;
-                modifiedMs = lastModifiedMs;
+        modifiedMs = lastModifiedMs;
         boolean isScanned = false;
-
         try
         {
             if (dueScans > 0)
             {
-                                final List<String> retired = all().stream().map(KnownMachine::market)
+                final List<String> retired = all().stream().map(KnownMachine::market)
                     .filter((market) -> Files.exists(files.retirement(market))).toList();
                 final boolean hasReplicas = scan(retired, nowNs);
                 isScanned = true;
                 save(retired);
                 dueScans = hasReplicas ? SCANS_PER_CHANGE : dueScans - 1;
-
                 problem = null;
             }
         }
         catch (final IOException ex)
         {
-                        if (!isScanned)
+            if (!isScanned)
             {
                 shared.local(shared.local().stream()
                     .map((known) -> new LocalMachine(known.marketId(), known.outputMarketId(), Readiness.UNKNOWN)).toList());
@@ -161,7 +159,6 @@ final class MachineRegistry implements Agent
     /** Returns whether there is a replica to watch. */
     private boolean scan(final List<String> retired, final long nowNs) throws IOException
     {
-
         final Map<String, Readiness> readiness = new HashMap<>();
         for (final ReplicaStatus status : ReplicaStatus.in(files.driverDirectory()))
         {
@@ -225,14 +222,13 @@ final class MachineRegistry implements Agent
         {
             all().forEach(onKnown);
             MachineFiles.write(files.list(), list);
-                        publishedText = list;
+            publishedText = list;
         }
 
         for (final String market : retired)
         {
             Files.deleteIfExists(files.retirement(market));
         }
-
     }
 
     @Override

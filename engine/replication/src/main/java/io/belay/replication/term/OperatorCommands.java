@@ -89,7 +89,7 @@ public final class OperatorCommands
         }
         else
         {
-                        startOrWait(request, market, reply);
+            startOrWait(request, market, reply);
         }
     }
 
@@ -100,7 +100,6 @@ public final class OperatorCommands
         {
             waiting.add(next);
         }
-
     }
 
     /** Starts or refuses a command, with the rules for the markets of state machines. Returns false if it must wait. */
@@ -111,7 +110,7 @@ public final class OperatorCommands
         final boolean isMove = isHandover || (Command.PROMOTE == command.request.type() && !command.request.isLossAccepted());
         final int targetId = isHandover ? nodes.idOf(command.request.nodeName()) : node.id();
         final OwnerMarket unready = isMove ? markets.machines.findUnready(market, targetId) : null;
-                // A command for all markets includes the partner.
+        // A command for all markets includes the partner.
         final OwnerMarket partner = isMove && 0 != command.request.marketId() ? markets.machines.partnerOf(market) : null;
         final boolean isBusy = null != partner && (market.ownerChangeRunner.isBusy() || partner.ownerChangeRunner.isBusy());
         if ((null != unready || isBusy) && node.nanoTime() - command.deadlineNs < 0)
@@ -188,9 +187,7 @@ public final class OperatorCommands
         final MultiMarketCommand group = new MultiMarketCommand(reply, owned.size());
         for (final OwnerMarket market : owned)
         {
-                        startOrWait(request, market,
-                            new CommandReply(node, nodes, replies, session, request.correlationId(), group));
-
+            startOrWait(request, market, new CommandReply(node, nodes, replies, session, request.correlationId(), group));
         }
     }
 
