@@ -110,6 +110,20 @@ class ClusterViewTest
     }
 
     @Test
+    void shouldReportDownWhileAMarketNeedsAFullDisk()
+    {
+        final NodeView full = new NodeView("beta", "h:1", new NodeReport(0, 0,
+            Map.of(NodeField.STARTED, 1L, NodeField.JOURNAL_WAITS, 1L), List.of(row(false, FOLLOWING, 2, Alone.OWNER, 0)),
+            NodeBackups.NONE));
+
+        for (final int w : List.of(1, 2))
+        {
+            assertEquals(2 == w ? ClusterHealth.DOWN : ClusterHealth.AT_RISK, ClusterView.of(
+                Instant.EPOCH, List.of(node("alpha", live(w, Alone.OWNER), 0), full), List.of(), List.of("M")).health());
+        }
+    }
+
+    @Test
     void shouldNotTrustStalledNode()
     {
         final ClusterView view =
