@@ -172,7 +172,7 @@ public final class MachineDriver
     }
 
     /**
-     * Ends a session with {@link CloseReason#TIMEOUT}. Sessions do not time out by themselves.
+     * Ends a session with {@link CloseReason#TIMEOUT}. Sessions do not time out automatically.
      *
      * @param gateway the name of a gateway with an open session.
      * @return this driver.
