@@ -1014,6 +1014,21 @@ public final class BelayClient implements AutoCloseable
         }
 
         /**
+         * Ends the client when a market's owner lacks an append that was acknowledged to this client, as after a restore from a
+         * backup. Nothing is then appended after the gap, and calls throw {@link BelayException} with {@code NODE_LOST}. This is
+         * for applications that can append the lost frames again over a new connection. The client also ends if the market has
+         * forgotten its id, because the owner then cannot tell. By default, the client continues with the new owner.
+         *
+         * @param ends whether to end the client.
+         * @return this context.
+         */
+        public Context endAfterLoss(final boolean ends)
+        {
+            endsAfterLoss = ends;
+            return this;
+        }
+
+        /**
          * Sends appends in batches, which raises throughput. An append made while others are in flight is sent by the next
          * {@link BelayClient#poll}, {@link BelayClient#await} or {@link BelayClient#flush}, or when its batch is full. There is
          * no timer, so call one of these after each burst. An append counts as in flight until its outcome has been polled, so an

@@ -43,7 +43,6 @@ final class ClientCore implements Session.Listener
     private int claimLengthMax;
     /** The highest sequence that any open market has stored for this client id, possibly from an earlier process. */
     private long highestUsedSequence;
-    private long highestDurableSequence;
     private boolean isPolling;
     private boolean isBurstAnnounced;
 
@@ -527,9 +526,10 @@ final class ClientCore implements Session.Listener
         if (ownerLocator.onMarketOpened(session, code, market, epoch, ownerName, nowNs))
         {
             restrictTo(session);
-            if (context.endsAfterLoss && lastSequence < highestDurableSequence)
+            if (context.endsAfterLoss && market.hasDurableAfter(lastSequence))
             {
-                end.terminate(BelayException.Code.NODE_LOST, "the new owner may lack acknowledged appends" + RECONNECT);
+                end.terminate(BelayException.Code.NODE_LOST,
+                    "the owner of market '" + market.name() + "' may lack acknowledged appends" + RECONNECT);
             }
             else if (null != autoResender)
             {
@@ -545,15 +545,15 @@ final class ClientCore implements Session.Listener
     public boolean onOutcome(final Session session, final NodeOutcome received, final long nowNs)
     {
         final RefusalCode code = received.code;
-        final Market market = RefusalCode.NONE == code ? null : ownerLocator.market(received.marketId);
-        if (null != market && market.ownerLocation().isAt(session))
+        final Market market = RefusalCode.NONE != code || context.endsAfterLoss ? ownerLocator.market(received.marketId) : null;
+        if (null != market && OutcomeKind.DURABLE == received.kind)
         {
-            onRefused(market, received.kind, code, nowNs);
+            market.onDurable(received.clientSequence);
         }
 
-        if (context.endsAfterLoss && OutcomeKind.DURABLE == received.kind)
+        if (null != market && RefusalCode.NONE != code && market.ownerLocation().isAt(session))
         {
-            highestDurableSequence = Math.max(highestDurableSequence, received.clientSequence);
+            onRefused(market, received.kind, code, nowNs);
         }
 
         return outcomeDispatcher.onOutcome(received, session.isRemote(), nowNs);

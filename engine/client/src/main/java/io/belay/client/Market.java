@@ -50,6 +50,7 @@ public final class Market
     private final OwnerLocation ownerLocation = new OwnerLocation();
     private final ResendGate resendGate = new ResendGate();
     private long incarnation;
+    private long highestDurableSequence;
 
     Market(final ClientCore clientCore, final String name, final long id)
     {
@@ -67,6 +68,17 @@ public final class Market
     ResendGate resendGate()
     {
         return resendGate;
+    }
+
+    void onDurable(final long clientSequence)
+    {
+        highestDurableSequence = Math.max(highestDurableSequence, clientSequence);
+    }
+
+    /** Returns whether an owner whose last sequence of this client is the given one lacks an acknowledged append. */
+    boolean hasDurableAfter(final long clientSequence)
+    {
+        return highestDurableSequence > clientSequence;
     }
 
     /**

@@ -183,6 +183,38 @@ class ChangeOfOwnerTest
         assertTrue(rig.outcomes.get(1).isDurable());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void shouldEndOnlyIfTheNewOwnerLacksAnAcknowledgedAppendToThatMarket(final long lastSequence)
+    {
+        rig.context.endAfterLoss(true);
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        alpha.answersAtOnce = true;
+        assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
+        assertTrue(rig.client.market("ETH-USD").appendAndAwait(rig.bytes, 0, 8).isDurable());
+        beta.lastSequence = lastSequence;
+
+        handOverTo(beta);
+        rig.append(market, 8);
+
+        if (0 == lastSequence)
+        {
+            final BelayException ex = assertThrows(BelayException.class, () ->
+            {
+                rig.pollFor(50);
+                rig.append(market, 8);
+            });
+            assertTrue(ex.getMessage().contains("'BTC-USD' may lack acknowledged appends"), ex.getMessage());
+            assertEquals(List.of(), sequences(beta));
+        }
+        else
+        {
+            rig.pollFor(50);
+            assertTrue(market.appendAndAwait(rig.bytes, 0, 8).isDurable());
+        }
+    }
+
     @Test
     void shouldWaitWhileNoNodeOwnsTheMarket()
     {

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
-import io.belay.client.LossDetection;
 import io.belay.client.log.ClientLogAppender;
 import io.belay.client.log.MarketConnection;
 import io.belay.fanout.AgentReader;
@@ -418,7 +417,7 @@ final class ReplicaHost implements RunnerCycle.Host
         final DriverConnection current = driver;
 
         return new ClientLogAppender(() -> new ClientLogAppender.Target(
-            LossDetection.enable(DriverConnection.clientContext(current.aeron, name, node)).remote(hasRemoteNodes)
+            DriverConnection.clientContext(current.aeron, name, node).endAfterLoss(true).remote(hasRemoteNodes)
                 .clientId(clientId).window(OutputWriter.WINDOW).outcomeTimeoutNs(OUTPUT_TIMEOUT_NS), config.outputMarket),
             current::execute);
     }
