@@ -377,7 +377,7 @@ public record NodeConfig(
             settings.durationNs("belay.retry.interval", "1s", MS, HOUR_NS),
             settings.choice("belay.journal.write.mode", WriteMode.class, WriteMode.DIRECT),
             settings.choice("belay.journal.batches", Batches.class, Batches.AUTO),
-            settings.sizeBytes("belay.journal.cycle.length", "64m", 4 * MIB, 1L << 30),
+            cycleBytes(settings),
             settings.sizeBytes("belay.journal.retention.bytes", "0", 0, Long.MAX_VALUE),
             retentionAgeMs(settings),
             settings.sizeBytes("belay.readers.keep.bytes", "0", 0, Long.MAX_VALUE),
@@ -427,6 +427,14 @@ public record NodeConfig(
     public static DriverProfile driverProfile(final Settings settings)
     {
         return settings.choice("belay.driver.profile", DriverProfile.class, DriverProfile.ofMachine());
+    }
+
+    public static int cycleBytes(final Settings settings)
+    {
+        final long bytes = settings.sizeBytes("belay.journal.cycle.length", "64m", 4 * MIB, 1L << 30);
+        settings.require("belay.journal.cycle.length", SystemUtil.formatSize(bytes), 0 == bytes % PAGE, "a multiple of " + PAGE);
+
+        return (int)bytes;
     }
 
     public static int walMtuBytes(final Settings settings)
@@ -494,8 +502,6 @@ public record NodeConfig(
                 "is more than an eighth of belay.wal.term.length=" + SystemUtil.formatSize(walTermBytes));
         }
 
-        settings.require(
-            "belay.journal.cycle.length", SystemUtil.formatSize(cycleBytes), 0 == cycleBytes % PAGE, "a multiple of " + PAGE);
         if (retentionBytes > 0 && retentionBytes < cycleBytes)
         {
             throw settings.wrong("belay.journal.retention.bytes", SystemUtil.formatSize(retentionBytes),

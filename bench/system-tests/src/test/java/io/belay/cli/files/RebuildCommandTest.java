@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -116,10 +117,25 @@ class RebuildCommandTest
         expect(2, "--history names 'X'", rebuild("--history", "X=highest"));
         expect(2, "is not a number with a unit", rebuild("--retry-timeout", "5"));
         expect(2, "belay.markets", rebuild("-Dbelay.markets=" + "x".repeat(65)));
+        expect(2, "belay.journal.cycle.length", rebuild("-Dbelay.journal.cycle.length=1m"));
         expect(6, "they end in [1.1]", rebuild("--history", BTC + "=9.1"));
         expect(6, "none of these markets has an outranked history", rebuild("--history", "outranked"));
         expect(6, "that is not excluded", rebuild("--exclude-market", BTC));
         assertFalse(Files.exists(target));
+    }
+
+    /** Retention deletes whole files, so a single large file would take the newest frames with it. */
+    @Test
+    void shouldWriteFilesOfTheConfiguredLength() throws IOException
+    {
+        IntStream.range(0, 12).forEach((i) -> btc.frame(new byte[1_000_000]));
+        cold.segment(btc, 1, btc.last());
+
+        expect(0, "rebuilt " + BTC, rebuild("-Dbelay.journal.cycle.length=4m"));
+
+        assertFrames(1, 70);
+        final List<Path> files = JournalFiles.open(target.resolve("journal")).paths();
+        assertTrue(files.size() >= 4, files::toString);
     }
 
     @Test

@@ -37,6 +37,7 @@ import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.store.RetryingStore;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.tools.read.RangeBound;
+import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
@@ -145,6 +146,7 @@ public final class RebuildCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
     private Settings settings;
+    private int cycleBytes;
     private List<String> configured;
     private RebuildReport report;
     private Map<String, String> toByMarket;
@@ -169,6 +171,7 @@ public final class RebuildCommand implements Callable<Integer>
         final long retryNs =
             null == retryTimeout ? RETRY_NS_DEFAULT : ChangeOptions.durationNs(spec, "--retry-timeout", retryTimeout);
         settings = options.settings();
+        cycleBytes = NodeConfig.cycleBytes(settings);
         final FilesSettings files = new FilesSettings(settings);
         configured = files.configuredMarkets();
         report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> valueFor(toByMarket, market));
@@ -393,6 +396,7 @@ public final class RebuildCommand implements Callable<Integer>
         {
             rebuilt = new Rebuild(plan, target, takeover, Loggers.to(report::warn),
                 (count) -> progress.update(Math.min(count, total), count))
+                .withCycleBytes(cycleBytes)
                 .run();
         }
         finally

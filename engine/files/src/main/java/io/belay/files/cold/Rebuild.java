@@ -69,6 +69,7 @@ public final class Rebuild
     private final LongConsumer progress;
     /** The plans of which the journal is known to be a prefix. */
     private final Set<MarketPlan> verified = new HashSet<>();
+    private int cycleBytes = JournalConfig.CYCLE_BYTES_DEFAULT;
     private ChronicleJournal journal;
     private SnapshotStore snapshots;
 
@@ -131,6 +132,17 @@ public final class Rebuild
         this(plan, directory, takeover, Loggers.to(log), progress);
     }
 
+    /**
+     * Sets the size of the journal's files, which should be that of the node. Retention deletes whole files, so it would delete
+     * the newest frames of a larger file together with the oldest.
+     */
+    public Rebuild withCycleBytes(final int bytes)
+    {
+        cycleBytes = bytes;
+
+        return this;
+    }
+
     /** Runs the rebuild and returns the result for each market. The journal appears in the directory only when it is complete. */
     public Map<String, Rebuilt> run() throws IOException
     {
@@ -166,7 +178,8 @@ public final class Rebuild
     @SuppressWarnings("try") // The runner is never referenced; it only has to run.
     private Map<String, Rebuilt> write(final boolean isResumed) throws IOException
     {
-        final JournalConfig config = JournalConfig.of(directory.work().resolve(JOURNAL)).withEntryBytesMax(ENTRY_BYTES_MAX);
+        final JournalConfig config =
+            JournalConfig.of(directory.work().resolve(JOURNAL)).withEntryBytesMax(ENTRY_BYTES_MAX).withCycleBytes(cycleBytes);
         try (ChronicleJournal opened = ChronicleJournal.openWithId(
             config, SystemEpochClock.INSTANCE, isRehearsal() ? Rehearsal::journalId : LongUnaryOperator.identity());
             AgentRunner housekeeping = startHousekeeping(opened))
