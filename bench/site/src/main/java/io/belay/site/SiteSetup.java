@@ -135,8 +135,6 @@ final class SiteSetup
         machine.host().run("""
             nft -f - <<END
             table inet site { chain in { type filter hook input priority 1; policy drop
-            iif lo accept
-            ct state established accept
             $1
             ip saddr $2 udp dport { 20123, 20132-20136, $3 } accept
             }

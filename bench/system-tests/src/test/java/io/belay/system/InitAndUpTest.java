@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -51,8 +52,8 @@ class InitAndUpTest
         for (final Host host : network.hosts())
         {
             host.run("nft \"$1\"", "table inet site { chain in { type filter hook input priority 1; policy drop\n" +
-                "iif lo accept\nct state established accept\n" + init.out().split("# On " + host.name() + ":\n", -1)[1].lines()
-                .findFirst().orElseThrow() + "\n}\n}");
+                init.out().split("# On " + host.name() + ":\n", -1)[1].lines().takeWhile((line) -> !line.contains("#"))
+                .collect(Collectors.joining("\n")) + "\n}\n}");
             host.dropPacketsAtRandom(0.1);
         }
     }

@@ -14,6 +14,12 @@ import java.util.function.Predicate;
 /** Lists the inbound traffic that each machine of a new configuration needs, as rules for nftables. */
 final class FirewallRules
 {
+    /** A machine's services reach each other through its loopback interface, whichever address they use. */
+    private static final List<String> BASE_RULES = List.of("iif lo accept", "ct state established,related accept");
+    private static final String NEIGHBOUR_DISCOVERY =
+        "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept";
+    private static final String USE_ADDRESS = " # Use the address (for IPv6, with 'ip6 saddr'): a name may not resolve at boot.";
+
     private FirewallRules()
     {
     }
@@ -30,9 +36,14 @@ final class FirewallRules
             fromMachines.add(settings.aeron().getOrDefault(CommandDriver.REPLY_PORTS_KEY, "32768 60999").replace(' ', '-'));
 
             lines.add("# On " + machine.name() + ":");
+            lines.addAll(BASE_RULES);
+            if (machine.host().startsWith("["))
+            {
+                lines.add(NEIGHBOUR_DISCOVERY);
+            }
+
             site.machines().stream().filter((other) -> !other.sharesHostWith(machine)).map(SiteMachine::host).distinct()
-                .forEach((host) -> add(lines, source(host) + " udp", fromMachines,
-                    host.matches("[0-9.]+|\\[.*") ? "" : " # Use the address: a name may not resolve at boot."));
+                .forEach((host) -> add(lines, source(host) + " udp", fromMachines, isName(host) ? USE_ADDRESS : ""));
             add(lines, "udp", ports(plan, false, (address) -> address.key().matches(".*\\.(clients|kv|serve)")),
                 " # Restrict this to the machines of remote clients, or omit it.");
             add(lines, "tcp", ports(plan, true, (address) -> !Endpoint.isLoopback(address.host())),
@@ -42,9 +53,16 @@ final class FirewallRules
         return lines;
     }
 
+    private static boolean isName(final String host)
+    {
+        return !host.matches("[0-9.]+|\\[.*");
+    }
+
+    /** Without quotes, nftables reads a name that begins with a digit as a number. */
     private static String source(final String host)
     {
-        return host.startsWith("[") ? "ip6 saddr " + host.substring(1, host.length() - 1) : "ip saddr " + host;
+        return host.startsWith("[") ? "ip6 saddr " + host.substring(1, host.length() - 1) :
+            "ip saddr " + (isName(host) ? '"' + host + '"' : host);
     }
 
     private static List<String> ports(final ServicePlan plan, final boolean isTcp, final Predicate<Endpoint> isWanted)

@@ -125,8 +125,9 @@ public final class InitCommand implements Callable<Integer>
         else
         {
             out.println("1. Copy both files to /etc/belay on every machine.");
-            out.println("2. Let each firewall admit replies (ct state established), and the following:");
+            out.println("2. Let each firewall admit the following (rules for nftables):");
             rules.forEach((rule) -> out.println("     " + rule));
+            out.println("   For a machine with several addresses, also admit the 'src' that 'ip route get PEER' shows on it.");
             out.println("3. On every machine, run this as root: belay up --systemd");
             out.println("   Without systemd: belay up " + CONFIGURATION + " --dir DATA");
         }

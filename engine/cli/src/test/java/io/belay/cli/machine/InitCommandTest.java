@@ -109,8 +109,19 @@ class InitCommandTest
 
         assertEquals(List.of("a", "b"), nodesIn(directory).stream().map((node) -> node.config().coordinator().name()).toList());
         assertTrue(nodesIn(directory).get(0).config().markets().get(0).degrades());
-        assertTrue(run.out().contains("# On b:\n     ip6 saddr 2001:db8::1 udp dport { 20123, 20125, 20130, 20132, 20133, " +
+        assertTrue(run.out().contains("# On b:\n     iif lo accept\n     ct state established,related accept\n" +
+            "     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept\n" +
+            "     ip6 saddr 2001:db8::1 udp dport { 20123, 20125, 20130, 20132, 20133, " +
             "20134, 20135, 20136, 20126, 20143-20642 } accept\n"), run::out);
+    }
+
+    @Test
+    void shouldQuoteHostNamesInTheFirewallRules()
+    {
+        final CommandRun run = init(directory, "a=10-0-0-8.invalid b=192.0.2.2");
+
+        assertTrue(run.out().contains("ip saddr \"10-0-0-8.invalid\" udp") && run.out().contains("ip saddr 192.0.2.2 udp"),
+            run::toString);
     }
 
     @Test
