@@ -3,6 +3,7 @@ package io.belay.cli.machine;
 import io.belay.cli.common.ShellWords;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
 import io.belay.node.internal.MachineService;
 import io.belay.support.file.DurableFiles;
 
@@ -30,6 +31,7 @@ final class SystemdTarget
     /** The name sorts before the {@code override.conf} of {@code systemctl edit}, which therefore takes precedence. */
     private static final String DROP_IN = "10-belay-up.conf";
     private static final String HEADER = "# Written by 'belay up --systemd', which replaces this file. Use 'systemctl edit'.\n";
+    private static final List<String> SANDBOXED = List.of("/home", "/root", "/tmp", "/var/tmp", "/usr", "/etc", "/boot");
 
     private final Systemctl systemctl;
     private final Path unitDirectory;
@@ -59,6 +61,11 @@ final class SystemdTarget
             throw new ConfigException("the systemd units need a separate media driver in a fixed directory: set " +
                 "aeron.dir=/dev/shm/belay in " + file + ", and remove belay.driver.embedded");
         }
+
+        if (isNode && settings.text(FilesKeys.COLD, "").startsWith("/"))
+        {
+            requireOutsideSandbox("the backup directory", settings.path(FilesKeys.COLD));
+        }
     }
 
     /** A unit keeps its directory, because a node in another one would start without its data. */
@@ -78,13 +85,24 @@ final class SystemdTarget
                 ", or keep using it with --dir " + ShellWords.quoted(current));
         }
 
-        if (!chosen.toString().matches("(?!/(home|root|tmp|var/tmp|usr|etc|boot)(/|$))[^\"\\\\%$\\p{Cntrl}]+"))
+        requireOutsideSandbox("the data directory", chosen);
+        if (!chosen.toString().matches("[^\"\\\\%$\\p{Cntrl}]+"))
         {
-            throw new ConfigException("the systemd units cannot use the data directory " + chosen + ": choose one outside " +
-                "/home, /root, /tmp, /var/tmp, /usr, /etc and /boot, and without the characters \"\\%$");
+            throw new ConfigException(
+                "the systemd units cannot use the data directory " + chosen + ": choose one without the characters \"\\%$");
         }
 
         return chosen;
+    }
+
+    /** The units see these directories as empty or read-only, or get private ones that are deleted when they stop. */
+    private static void requireOutsideSandbox(final String subject, final Path directory)
+    {
+        if (SANDBOXED.stream().anyMatch(directory.normalize()::startsWith))
+        {
+            throw new ConfigException("the systemd units cannot use " + subject + " " + directory + ": choose one outside " +
+                String.join(", ", SANDBOXED));
+        }
     }
 
     private static String unitOf(final MachineService kind, final String machine)

@@ -103,6 +103,14 @@ class SystemdTargetTest
     }
 
     @Test
+    void shouldRefuseABackupDirectoryThatSystemdWouldDelete() throws IOException
+    {
+        Files.writeString(file, Files.readString(file).replace("=/backup", "=/var/tmp"));
+
+        assertTrue(assertThrows(ConfigException.class, () -> target(null)).getMessage().contains("backup directory /var/tmp"));
+    }
+
+    @Test
     void shouldStopOnlyWhatItHasStartedIfTheNodeFails()
     {
         systemctl.active.add("belay-metrics.service");
