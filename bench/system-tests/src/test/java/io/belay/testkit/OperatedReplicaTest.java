@@ -1,5 +1,6 @@
 package io.belay.testkit;
 
+import io.belay.cli.Belay;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Commands;
 import io.belay.fixture.JournalContent;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -210,6 +213,10 @@ class OperatedReplicaTest
         Commands.expect(0, "of fix: \"add 7\"", belay("engine log --market ORDERS"));
         Commands.expect(0, "  reply: \"7\"", belay("engine log --market ORDERS --class " + Ledger.class.getName()));
         Commands.expect(2, "must implement StateMachine", belay("engine log --market ORDERS --class java.lang.String"));
+        final PrintWriter closed = new PrintWriter(Writer.nullWriter());
+        closed.close();
+        assertEquals(ExitCodes.OUTPUT_CLOSED, Belay.commandLineFor("engine").setOut(closed)
+            .execute("engine", "log", "--market", ORDERS, "--aeron-dir", cluster.aeronDirectory()));
 
         standby.close();
         Await.until("both nodes have the snapshot", () -> Stream.of(ALPHA, BETA)

@@ -10,6 +10,7 @@ import io.belay.runner.LogReplay;
 import io.belay.runner.Replica;
 import io.belay.runner.StateMachine;
 import io.belay.runner.StateMachineException;
+import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.thread.Interrupts;
 import org.agrona.collections.MutableLong;
 import picocli.CommandLine.Command;
@@ -50,7 +51,8 @@ import java.util.function.BooleanSupplier;
         "0:the log was printed",
         "1:the application has failed, or the frames are not available",
         "2:invalid command line",
-        "4:the media driver or node is not running"},
+        "4:the media driver or node is not running",
+        "141:standard output was closed"},
     mixinStandardHelpOptions = true)
 final class EngineLogCommand implements Callable<Integer>
 {
@@ -147,11 +149,16 @@ final class EngineLogCommand implements Callable<Integer>
                 BelayReader reader = BelayReader.connect(
                     0 == txid ? options.reader() : options.reader().positions(Map.of(options.market, snapshot.position()))))
             {
-                read(reader, (frame) -> print(replay, frame), () -> txid >= toTxid || spec.commandLine().getOut().checkError());
+                read(reader, (frame) -> print(replay, frame), () -> txid >= toTxid || isOutputClosed());
             }
         }
 
-        return ExitCodes.OK;
+        return isOutputClosed() ? ExitCodes.OUTPUT_CLOSED : ExitCodes.OK;
+    }
+
+    private boolean isOutputClosed()
+    {
+        return OutputPipeMonitor.isClosed(spec.commandLine().getOut());
     }
 
     private long firstTxid()
