@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
+import io.belay.journal.JournalConfig;
 import io.belay.replication.MarketDefinition;
 import io.belay.sbe.wal.Alone;
 import io.belay.wire.MarketId;
@@ -61,6 +62,17 @@ class NodeConfigTest
             refusal(new ConfigText().with("belay.node.beta.id", "1")));
         assertEquals("'belay.node.beta.endpoint=localhost:9001' (properties) is also the endpoint of node alpha",
             refusal(new ConfigText().with("belay.node.beta.endpoint", "localhost:9001")));
+    }
+
+    /** The journal stops at its reserve, and then only a new snapshot lets retention delete files. */
+    @Test
+    void shouldLetASnapshotUseTheJournalsReserveOnlyWithRetention()
+    {
+        final long reserveBytes = JournalConfig.RESERVE_BYTES_DEFAULT;
+
+        assertTrue(new ConfigText().read().snapshots().reserveBytes() > reserveBytes);
+        assertTrue(new ConfigText().with("belay.journal.retention.bytes", "1g").read().snapshots().reserveBytes() < reserveBytes);
+        assertTrue(new ConfigText().with("belay.journal.retention.age", "1h").read().snapshots().reserveBytes() < reserveBytes);
     }
 
     /** Otherwise any client that may append could reach the replication streams. */
