@@ -18,12 +18,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Commands;
+import io.belay.fixture.JournalContent;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
@@ -39,6 +43,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class PublishedFilesTest
 {
+    private static final Pattern COMPLETE_BACKUP = Pattern.compile(
+        "(?s).*BTC-USD [^\n]*fromSnapshot=true.*plan files [^\n]*storedTxid=(\\d+) [^\n]*fromSnapshot=true.* objects=2");
+
     @TempDir
     private Path directory;
     private Path source;
@@ -170,6 +177,20 @@ class PublishedFilesTest
         expect(0, "files=0 missing=0", cluster.files().command(ALPHA, "pull"));
     }
 
+    /** The last txid is not fixed, because the file service appends an empty frame if it needs one to renew its snapshot. */
+    private void awaitBackupFromSnapshots(final Path cold)
+    {
+        final long lastTxid = JournalContent.of(cluster.alpha().directory()).frames("files").stream()
+            .mapToLong(JournalContent.Item::txid).max().orElseThrow();
+        final Supplier<String> backup = () -> Commands.belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run") +
+            " objects=" + Stream.ofNullable(cold.resolve("announced").toFile().list()).flatMap(Stream::of).count();
+        Await.until("the cold tier has everything up to txid " + lastTxid, () ->
+        {
+            final Matcher matcher = COMPLETE_BACKUP.matcher(backup.get());
+            return matcher.matches() && Long.parseLong(matcher.group(1)) >= lastTxid;
+        }, () -> backup.get() + "\n" + cluster.log());
+    }
+
     /** Retention deletes the announcements before the cold tier is enabled, so only the market's snapshot has them. */
     @Test
     void shouldRestoreFilesAndModesAfterTheSiteIsLostThoughTheColdTierCameLate() throws IOException
@@ -177,8 +198,7 @@ class PublishedFilesTest
         Files.setPosixFilePermissions(source.resolve("eur rates.csv"), PosixFilePermissions.fromString("rwx------"));
         Files.createDirectory(source.resolve("unused"));
         cluster.with("belay.journal.retention.bytes", "4m");
-        addAtAlpha(cluster.files()::startInChild)
-            .kill(); // A snapshot stored during the appends could be renewed, which would add a frame.
+        addAtAlpha(cluster.files()::startInChild).kill();
         final long txid = cluster.market(BTC).append(ALPHA, 16, 900_000);
         cluster.market(BTC).awaitRetired(ALPHA, 4);
         cluster.market(BTC).snapshot(ALPHA, txid);
@@ -192,10 +212,7 @@ class PublishedFilesTest
         final String setting = "-D" + FilesKeys.COLD + "=" + cold;
         cluster.files().start(ALPHA, setting);
         expect(0, "skipping the empty directory", cluster.files().command(ALPHA, "add", source, "--as", "later"));
-        Await.until("the cold tier has everything", () -> 2 == Stream.ofNullable(cold.resolve("announced").toFile().list())
-            .flatMap(Stream::of).count() &&
-            Commands.belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run").out()
-            .matches("(?s).*BTC-USD [^\n]*fromSnapshot=true.*files [^\n]*storedTxid=6 [^\n]*fromSnapshot=true.*"), cluster::log);
+        awaitBackupFromSnapshots(cold);
         cluster.destroySite();
 
         expect(0, "rebuilt files",
