@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** During a rolling upgrade, a released node and its coordinator work with those of this version. */
+/**
+ * During a rolling upgrade, a released node and its coordinator work with those of this version. The test is in the heavy suite,
+ * because a released coordinator that is too slow for its fixed election timeout prevents the others from electing a leader.
+ */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class ReleasedNodesTest
@@ -97,7 +100,7 @@ class ReleasedNodesTest
             append(cluster, 2);
 
             Await.until("the coordinators know both replicas", () -> PLACEMENT.matcher(placement(cluster).out()).find(),
-                () -> placement(cluster));
+                () -> placement(cluster) + "\n" + alpha.output() + "\n" + cluster.log());
             alpha.kill();
             beta.awaitOwner(BTC, 1);
             append(cluster, 1);
