@@ -82,10 +82,11 @@ final class ServerSurvey implements AutoCloseable
         }
     }
 
-    /** A server that lacks a node or the market has no frames to offer. After a refusal or a local error, that is unknown. */
+    /** A server that lacks a node or the market has no frames to offer. After any other error, that is unknown. */
     private void onError(final RuntimeException error)
     {
-        final boolean isUnknown = !(error instanceof ReaderException refusal) || ReaderException.Code.REFUSED == refusal.code();
+        final boolean isUnknown = !(error instanceof ReaderException refusal) ||
+            (ReaderException.Code.NO_NODE != refusal.code() && ReaderException.Code.UNKNOWN_MARKET != refusal.code());
         hasFailed |= isUnknown;
         Loggers.of(BelayReader.class).log(isUnknown ? WARNING : DEBUG,
             "a reader could not ask a server for newer frames, and will retry: " + error.getMessage());

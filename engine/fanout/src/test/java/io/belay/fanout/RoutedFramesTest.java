@@ -46,6 +46,7 @@ class RoutedFramesTest
         private final ReadServer server;
         private boolean isDown;
         private boolean isNameInUse;
+        private boolean isDamaged;
 
         Node(final int index)
         {
@@ -58,6 +59,11 @@ class RoutedFramesTest
             if (isNameInUse && !wanted.name.isEmpty())
             {
                 throw new ReaderException(ReaderException.Code.REFUSED, "the name is in use");
+            }
+
+            if (isDamaged)
+            {
+                throw new ReaderException(ReaderException.Code.DAMAGED, "the journal cannot be read");
             }
 
             final Map<String, ReadPosition> starts = new HashMap<>(wanted.positions);
@@ -198,6 +204,21 @@ class RoutedFramesTest
 
         isDriverFull = false;
         run(5_000);
+        assertAllRead();
+    }
+
+    @Test
+    void shouldNotBeCaughtUpWhileAServerWithNewerFramesCannotReadThem()
+    {
+        btc.assign(1, 0).append(3).assign(1).append(3);
+        nodes.get(1).isDamaged = true;
+        open(false, btc.name);
+        run(10_000);
+        assertEquals(Map.of(btc.name, 3L), readTxids);
+        assertFalse(reader.isAtHead());
+
+        nodes.get(1).isDamaged = false;
+        run(10_000);
         assertAllRead();
     }
 
