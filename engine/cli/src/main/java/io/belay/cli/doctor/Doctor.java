@@ -1,6 +1,7 @@
 package io.belay.cli.doctor;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,10 +151,18 @@ public final class Doctor
         {
             final boolean isRunning =
                 pidOf(node) >= 0 || reachability.getOrDefault(node.name(), false);
-            add(node, new PortChecks(hostResolver, node, isRunning).all());
+            final ServiceProbe probe = new ServiceProbe(node.name(), Path.of(NodeDriver.directoryOf(node.config())));
+            if (isRunning && Files.notExists(node.journal().directory()))
+            {
+                add(node, List.of(Check.of("journal", "elsewhere", "in belay.dir").warning("the node is running, but " +
+                    node.config().directory() + " has no journal, so another directory was checked",
+                    "specify the node's directory: -Dbelay.dir=DIR")));
+            }
+
+            add(node, new PortChecks(hostResolver, node, isRunning, probe).all());
             if (!node.config().services().isEmpty())
             {
-                add(node, List.of(services(node.config(), isRunning)));
+                add(node, List.of(services(node.config(), probe, isRunning)));
             }
             isAnyRunning |= isRunning;
         }
@@ -179,10 +188,9 @@ public final class Doctor
     }
 
     /** A machine that has not been started does not fail the check. */
-    private static Check services(final NodeConfig config, final boolean isNodeRunning)
+    private static Check services(final NodeConfig config, final ServiceProbe probe, final boolean isNodeRunning)
     {
-        final Map<String, String> problems =
-            new ServiceProbe(config.self().name(), Path.of(NodeDriver.directoryOf(config))).problems(config.services());
+        final Map<String, String> problems = probe.problems(config.services());
         if (!isNodeRunning)
         {
             problems.put(NODE, ServiceProbe.STOPPED);

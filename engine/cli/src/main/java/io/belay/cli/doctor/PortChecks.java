@@ -10,6 +10,7 @@ import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.Check;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.config.Endpoint;
+import io.belay.node.internal.ServiceProbe;
 import io.belay.node.runtime.ConfiguredNode;
 
 /** Checks that the UDP ports of a local node are available. Each port is bound briefly, and nothing is sent. */
@@ -20,9 +21,11 @@ final class PortChecks
     private final HostResolver hostResolver;
     private final ConfiguredNode node;
     private final boolean isRunning;
+    private final ServiceProbe services;
 
-    PortChecks(final HostResolver hostResolver, final ConfiguredNode node, final boolean isRunning)
+    PortChecks(final HostResolver hostResolver, final ConfiguredNode node, final boolean isRunning, final ServiceProbe services)
     {
+        this.services = services;
         this.hostResolver = hostResolver;
         this.node = node;
         this.isRunning = isRunning;
@@ -53,6 +56,7 @@ final class PortChecks
     /**
      * Checks a range of consecutive ports.
      *
+     * @param use              the name of the port. That of a service's port is the service's label.
      * @param expectedListener the command that is expected to listen there, or an empty string for the node itself.
      */
     private Check check(final String use, final Endpoint endpoint, final int count, final String expectedListener)
@@ -76,6 +80,11 @@ final class PortChecks
         if (0 == port || (isRunning && expectedListener.isEmpty()))
         {
             return Check.of(name, endpoint.port() + (0 == port ? " free" : " used by node"), EXPECTED);
+        }
+
+        if (!expectedListener.isEmpty() && services.problems(List.of(use)).isEmpty())
+        {
+            return Check.of(name, port + " used by " + use, EXPECTED);
         }
 
         final Check inUse = Check.of(name, port + " in use", EXPECTED);

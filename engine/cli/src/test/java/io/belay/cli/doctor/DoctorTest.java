@@ -24,6 +24,8 @@ import io.belay.driver.SecretFile;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.node.Settings;
+import io.belay.node.internal.ServiceProbe;
+import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.UdpPorts;
 import io.belay.transport.internal.PathProbe;
 import org.junit.jupiter.api.BeforeEach;
@@ -134,7 +136,24 @@ class DoctorTest
             properties.keySet().removeIf((key) -> key.toString().startsWith("belay.coordination"));
             properties.put("belay.node.alpha.files", "here:" + last);
             assertRow("files port alpha", last + " in use: unknown");
+
+            final Path lockFile = Files.createDirectory(directory.resolve("driver")).resolve(ServiceProbe.filesLock("alpha"));
+            final LivenessLocks.LockedFile lock = new LivenessLocks().tryLock(lockFile);
+            try (lock)
+            {
+                assertRow("files port alpha", last + " used by files: ok");
+            }
         }
+    }
+
+    @Test
+    void shouldWarnIfTheRunningNodeHasItsJournalInAnotherDirectory() throws IOException
+    {
+        machine.queryNodes.put("alpha", true);
+        assertRow("journal alpha", "elsewhere: warning");
+
+        Files.createDirectories(directory.resolve("disk/alpha/journal"));
+        assertFalse(examine().stream().anyMatch((check) -> "journal".equals(check.name())));
     }
 
     @Test
