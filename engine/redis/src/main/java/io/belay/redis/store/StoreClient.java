@@ -6,6 +6,8 @@ import io.belay.redis.command.GatewayRuntime;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /** A client of the store that connects on demand, and again after it has lost its media driver. Not thread-safe. */
 final class StoreClient implements AutoCloseable
@@ -15,16 +17,27 @@ final class StoreClient implements AutoCloseable
 
     private static final String UNAVAILABLE = "the store is unavailable";
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** The store usually starts together with the gateway. Until then, only the gateway's clients are told that it is missing. */
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<BelayStore.Context> contexts;
     private final GatewayRuntime runtime;
+    private final NanoClock clock;
+    private long warnsFromNs;
     private BelayStore store;
     private String problem = "";
 
     StoreClient(final Supplier<BelayStore.Context> contexts, final GatewayRuntime runtime)
     {
+        this(contexts, runtime, SystemNanoClock.INSTANCE);
+    }
+
+    StoreClient(final Supplier<BelayStore.Context> contexts, final GatewayRuntime runtime, final NanoClock clock)
+    {
         this.contexts = contexts;
         this.runtime = runtime;
+        this.clock = clock;
+        warnsFromNs = clock.nanoTime() + START_NS;
     }
 
     /** Returns the client, or null if it is not connected. */
@@ -48,6 +61,7 @@ final class StoreClient implements AutoCloseable
             {
                 store = BelayStore.connect(contexts.get().timeoutNs(runtime.timeoutNs()).connectTimeoutNs(CONNECT_TIMEOUT_NS));
                 problem = "";
+                warnsFromNs = clock.nanoTime();
                 runtime.clearWarning(UNAVAILABLE, "the store is available again");
             }
         }
@@ -62,7 +76,11 @@ final class StoreClient implements AutoCloseable
     void disconnect(final StoreException cause)
     {
         problem = null == store ? cause.getMessage() : "the media driver is lost, and the gateway will connect to it again";
-        runtime.warn(UNAVAILABLE, problem);
+        if (clock.nanoTime() - warnsFromNs >= 0)
+        {
+            runtime.warn(UNAVAILABLE, problem);
+        }
+
         close();
     }
 
