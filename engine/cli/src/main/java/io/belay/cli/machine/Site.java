@@ -80,8 +80,8 @@ record Site(List<SiteMachine> nodes, List<SiteMachine> coordinatorsOnly)
             .set("belay.market.owner", nodes.get(0).name()).set("belay.market.standby", nodes.get(1).name());
         if (coordinators().isEmpty())
         {
-            text.section(
-                "A standby takes over when the owner is unresponsive for this long. A market stops while its standby is down.");
+            text.section("A standby takes over when the owner is unresponsive for this long.",
+                "A market stops if its standby fails, but continues on one disk if the standby is shut down.");
         }
         else
         {

@@ -51,7 +51,8 @@ record SiteMachine(String name, String host, int port)
         if (!parts.matches())
         {
             throw new ConfigException("'" + text + "' is not NAME=HOST or NAME=HOST:PORT, such as alpha=10.0.0.7 or " +
-                "alpha=[fd00::7]:20123; " + NodeConfig.NODE_NAME_IN_WORDS);
+                "alpha=[fd00::7]:20123; " +
+                (text.matches(".*=[^\\[]*:.*:.*") ? "put an IPv6 address in brackets" : NodeConfig.NODE_NAME_IN_WORDS));
         }
 
         final String host = parts.group(2);

@@ -52,6 +52,7 @@ class InitCommandTest
         alpha=192.0.2.1                      | at least two nodes
         alpha beta                           | is not NAME=HOST
         a=2001:db8::1 b=2001:db8::2          | alpha=[fd00::7]
+        a=2001:db8::1 b=2001:db8::2          | put an IPv6 address in brackets
         ..=192.0.2.1 b=192.0.2.2             | is not NAME=HOST
         a=192.0.2.1 a=192.0.2.2              | two machines are named a
         a=192.0.2.1 b=192.0.2.1              | b=192.0.2.1:20223
