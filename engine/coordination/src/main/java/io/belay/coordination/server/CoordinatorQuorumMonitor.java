@@ -14,7 +14,6 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class CoordinatorQuorumMonitor implements Agent
 {
-    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     /** The time that followers have to report that they have applied the leader's read barrier. */
     private static final long FOLLOWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
@@ -22,8 +21,9 @@ public final class CoordinatorQuorumMonitor implements Agent
     private final GroupMembers members;
     private final CoordinatorLog log;
     private final NanoClock clock;
+    private final QuorumCheckSchedule schedule;
     private CoordinatorStatusPoller poller;
-    private long nextCheckNs;
+    private long startedNs;
     private long respondedNs;
     private int unreachableMask;
 
@@ -39,7 +39,7 @@ public final class CoordinatorQuorumMonitor implements Agent
         this.members = members;
         this.log = log;
         this.clock = clock;
-        nextCheckNs = clock.nanoTime();
+        schedule = new QuorumCheckSchedule(clock.nanoTime());
     }
 
     /**
@@ -58,9 +58,9 @@ public final class CoordinatorQuorumMonitor implements Agent
         {
             pollLeader(nowNs);
         }
-        else if (nowNs - nextCheckNs >= 0)
+        else if (schedule.tryStart(nowNs))
         {
-            nextCheckNs = nowNs + INTERVAL_NS;
+            startedNs = nowNs;
             respondedNs = 0;
             poller = openPoller();
         }
@@ -89,11 +89,16 @@ public final class CoordinatorQuorumMonitor implements Agent
             final int pendingReportMask = pendingReportMask();
             if (0 == pendingReportMask || nowNs - respondedNs > FOLLOWER_TIMEOUT_NS)
             {
+                if (0 != (pendingReportMask & ~unreachableMask))
+                {
+                    schedule.onNewProblem(nowNs);
+                }
+
                 unreachableMask = pendingReportMask;
                 closePoller();
             }
         }
-        else if (nowNs - nextCheckNs + INTERVAL_NS > TIMEOUT_NS)
+        else if (nowNs - startedNs > TIMEOUT_NS)
         {
             closePoller(); // The coordinator has lost its leadership, or runs an earlier release.
         }
