@@ -296,13 +296,16 @@ class DatagramSizesTest
         return append(count, length, (client) -> 0 == client.inFlight());
     }
 
-    /** Appends at the owner, and returns how many frames were durable at W=2 when the condition held. */
+    /**
+     * Appends at the owner, and returns how many frames were durable at W=2 when the condition held. The client resends, because
+     * the owner refuses appends while the renewal of its clock ceiling waits for seconds behind a backlog on a slow link.
+     */
     private int append(final int count, final int length, final Predicate<BelayClient> isDone)
     {
         final AtomicInteger durable = new AtomicInteger();
         try (BelayClient client = BelayClient.connect(new BelayClient.Context()
             .aeronDirectoryName(services.aeronDirectory(ALPHA).toString())
-            .connectTimeoutNs(Cluster.TIMEOUT_NS).outcomeTimeoutNs(Cluster.TIMEOUT_NS)
+            .connectTimeoutNs(Cluster.TIMEOUT_NS).outcomeTimeoutNs(Cluster.TIMEOUT_NS).resendBufferLength(4 << 20)
             .outcomeHandler((outcome) -> durable.addAndGet(outcome.isDurable() && 2 == outcome.w() ? 1 : 0))))
         {
             final Market market = client.market(BTC);
