@@ -28,6 +28,8 @@ class AlertRulesTest
     private static final String RUNBOOK = "\n +runbook: \"/usr/share/doc/belay/manual/(runbooks/[^\"]+)\"";
     private static final Pattern HEADING = Pattern.compile("(?m)^(#+) (.+)$");
     private static final String METRIC = "\\b(belay_\\w+|up(?=[{ \\[]))";
+    /** The cases need about 25 s of CPU time, and share the cores with the other system tests. */
+    private static final long PROMTOOL_TIMEOUT_MS = 600_000;
 
     private static List<String> matches(final String text, final String pattern)
     {
@@ -116,7 +118,7 @@ class AlertRulesTest
         try (Child child = Child.start(
             new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(args)).toList()).redirectErrorStream(true)))
         {
-            assertEquals(0, child.awaitExit(), child::output);
+            assertEquals(0, child.awaitExit(PROMTOOL_TIMEOUT_MS), child::output);
         }
     }
 
