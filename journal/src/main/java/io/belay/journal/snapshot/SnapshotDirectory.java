@@ -373,8 +373,21 @@ public final class SnapshotDirectory
         {
             if (!readerCounts.containsKey(stored.get(i)))
             {
-                deleteOrReport(file(stored.remove(i)));
+                deleteGradually(file(stored.remove(i)));
             }
+        }
+    }
+
+    private void deleteGradually(final Path file)
+    {
+        try
+        {
+            new GradualDeletion(disk, config.reserveBytes(), errorHandler)
+                .delete(file, path.resolve(SnapshotName.temporary(nextTemporary++)));
+        }
+        catch (final IOException ex)
+        {
+            errorHandler.onError(ex);
         }
     }
 
