@@ -37,6 +37,8 @@ public final class Hlc
     public static final long MILLIS_MAX = (1L << 47) - 1;
     /** The highest logical count within a millisecond. */
     public static final int LOGICAL_MAX = 0xFFFF;
+    /** The lowest logical count of a timestamp that is {@linkplain #isAfterJump marked as following a jump}. */
+    public static final int AFTER_JUMP = 0x8000;
 
     private static final int LOGICAL_BITS = 16;
     private static final char LOGICAL_SIGN = '+';
@@ -67,6 +69,20 @@ public final class Hlc
     public static int logical(final long hlc)
     {
         return (int)(hlc & LOGICAL_MAX);
+    }
+
+    /**
+     * Returns whether a frame's timestamp is marked as following a jump. The owner of a market marks a frame if its timestamps
+     * have gained or lost more than about 2 ms on its monotonic clock since the last marked frame of the epoch: because its wall
+     * clock was set, or because it took over another market. Some other frames are marked too. Owners of version 0.3 and earlier
+     * do not mark jumps.
+     *
+     * @param hlc the timestamp of a frame.
+     * @return true if the difference to the market's previous timestamp may not be the time that has passed.
+     */
+    public static boolean isAfterJump(final long hlc)
+    {
+        return logical(hlc) >= AFTER_JUMP;
     }
 
     /**

@@ -203,7 +203,8 @@ final class FrameApplier
     /** Returns whether the frame is a RunnerTimedTick of the current term. Its RunnerTick is then in {@link #tick}. */
     private boolean advanceClock(final int template, final DirectBuffer buffer, final long previousMs)
     {
-        if (!state.isTermOpen || state.timestampMs() - previousMs > LogClock.JUMP_MS)
+        if (!state.isTermOpen || state.timestampMs() - previousMs > LogClock.JUMP_MS ||
+            (state.isAfterJump() && state.clock.followsTimestamps()))
         {
             state.clock.onPossibleJump(state.txid);
         }

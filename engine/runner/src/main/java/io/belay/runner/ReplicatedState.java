@@ -16,6 +16,8 @@ final class ReplicatedState
 
     static final int HLC_COUNTER_BITS = 16;
     private static final long DIGEST_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+    /** As {@code Hlc.AFTER_JUMP}. The runner does not depend on that library. */
+    static final long AFTER_JUMP = 0x8000;
 
     final GatewayTable gateways = new GatewayTable();
     final TimerQueue timers = new TimerQueue();
@@ -67,6 +69,12 @@ final class ReplicatedState
     long timeMs()
     {
         return isUpgraded() ? clock.timeMs() : timestampMs();
+    }
+
+    /** Returns whether the owner has marked the last frame as following a jump of its timestamps. */
+    boolean isAfterJump()
+    {
+        return 0 != (hlc & AFTER_JUMP);
     }
 
     long timestampMs()

@@ -61,6 +61,21 @@ class LogClockTest
     }
 
     @Test
+    void shouldNotFireAtACommandWhoseTimestampHasJumpedALittle()
+    {
+        pass(100);
+        submit((step) -> step.schedule(1, step.timeMs() + 500));
+        replica.timeMs += 900;
+        replica.isAfterJump = true;
+        replica.submitAs("", session, "order");
+        pass(400);
+        assertEquals(List.of(), replica.steps);
+
+        pass(100);
+        assertEquals(List.of("timer 1"), replica.steps);
+    }
+
+    @Test
     void shouldFollowALastingStepWithoutShorteningDelaysAndReturnSlowly()
     {
         pass(100);

@@ -3,7 +3,6 @@ package io.belay.runner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.belay.fanout.RunnerFrames;
 import io.belay.sbe.runner.Flag;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.MessageHeaderEncoder;
@@ -19,6 +18,7 @@ import io.belay.sbe.runner.RunnerTimedTickEncoder;
 import io.belay.sbe.runner.RunnerTimeoutEncoder;
 import io.belay.wire.Epoch;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -44,6 +44,8 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
     BiConsumer<String, Step> script = (text, step) -> step.reply(text);
     long epoch = AT_ALPHA;
     long timeMs = 1_000;
+    /** Whether the owner marks the following frames as following a jump. */
+    boolean isAfterJump;
     long hash;
     int format = ReplicatedState.FIRST_FORMAT;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -101,7 +103,8 @@ final class TestReplica implements StateMachine, FrameApplier.Listener
 
     long apply(final byte[] frame)
     {
-        applier.apply(RunnerFrames.of(epoch, state.txid + 1, timeMs, frame));
+        final long hlc = (timeMs << 16) + (isAfterJump ? ReplicatedState.AFTER_JUMP : 0);
+        applier.apply(epoch, state.txid + 1, hlc, new UnsafeBuffer(frame), frame.length);
 
         return state.txid;
     }

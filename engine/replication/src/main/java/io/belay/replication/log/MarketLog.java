@@ -27,6 +27,7 @@ public final class MarketLog
     private final long marketId;
     private final EntryNumbers next;
     private final CeilingLease lease = new CeilingLease();
+    private final JumpMarker timestamps;
     private EntryPublisher entries;
     private MarketHistory history;
     private long epoch;
@@ -60,6 +61,7 @@ public final class MarketLog
         this.written = written;
         marketId = history.marketId();
         next = node.nextEntry;
+        timestamps = new JumpMarker(node.clock(), node::nanoTime);
         restart();
         node.clock().floor(history.lastHlc());
     }
@@ -125,6 +127,7 @@ public final class MarketLog
         epoch = termEpoch;
         entries = stream;
         lease.begin();
+        timestamps.begin();
         mustDeclareWindows = 0 != windowsToDeclare();
     }
 
@@ -159,7 +162,8 @@ public final class MarketLog
             awaitCeiling(); // If this fails, the next frame tries again.
         }
 
-        final long hlc = node.clock().next(lease.bound());
+        final long nowNs = node.nanoTime();
+        final long hlc = timestamps.next(1, lease.bound(), nowNs);
         if (hlc < 0)
         {
             return Outcome.CLOCK_CEILING;
@@ -174,7 +178,8 @@ public final class MarketLog
         history.onFrame(
             next.position, next.txid, hlc, committedTxid, clientId, clientSequence,
             node.payloadCrc().compute(source, offset, length));
-        written.add(next.position, epoch, next.txid, hlc, node.nanoTime());
+        written.add(next.position, epoch, next.txid, hlc, nowNs);
+        timestamps.onWritten();
 
         return Outcome.WRITTEN;
     }
@@ -188,7 +193,8 @@ public final class MarketLog
     /** Writes the first frames of a run as one batch. Returns false, having written none, if the clock or the stream refuses. */
     public boolean batch(final FrameRun run, final int count)
     {
-        final long firstHlc = node.clock().nextRange(count, lease.bound());
+        final long nowNs = node.nanoTime();
+        final long firstHlc = timestamps.next(count, lease.bound(), nowNs);
         final FrameBatch batch = firstHlc < 0 ? null : entries.batch(prepareNext(firstHlc, lastTxid() + 1), run, count);
         if (null == batch)
         {
@@ -196,7 +202,8 @@ public final class MarketLog
         }
 
         history.onBatch(batch);
-        written.addAll(next.position, epoch, next.txid, firstHlc, node.nanoTime(), count);
+        written.addAll(next.position, epoch, next.txid, firstHlc, nowNs, count);
+        timestamps.onWritten();
 
         return true;
     }
