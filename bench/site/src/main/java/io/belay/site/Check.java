@@ -7,6 +7,7 @@ enum Check
 {
     WRITES("every acknowledged write exists exactly once"),
     TRADES("the replies and the trades match the orders"),
+    SESSIONS("sessions get each fill once, survive failovers, and end when their gateway is silent"),
     ACCOUNTS("the accounts keep their total"),
     RECOVERY("after each event, every workload resumes and the site returns to full health"),
     HEALTH("an outage is shown and alerted, and a healthy site raises no alert"),

@@ -191,6 +191,8 @@ final class SiteRun
         checkOnceRead(Check.TRADES, () -> DataCheck.trades(
             plan.seed(), load.orders().sentCount(), load.orders().replies(), reader.orderTimesMs(), reader.trades()));
         timeline.complete(Check.TRADES, load.orders().sentCount() + " orders, " + reader.trades().size() + " trades");
+        timeline.complete(Check.SESSIONS,
+            load.members().tradeCount() + " trades, " + load.members().disconnectCount() + " orders cancelled on disconnect");
         reader.stop();
         Wait.require(reader::hasStopped, () -> "the reader has not stopped");
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The steady load. Only the trader runs on a machine of the site; the others are clients in the office. */
-record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter redis, RemoteReader reader)
+record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank, RedisWriter redis, RemoteReader reader)
 {
     private static final int ORDERS_PER_SECOND = 15;
 
@@ -28,8 +28,8 @@ record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter red
     {
         final Machine machine = site.pair().get(0);
         final Workloads load = new Workloads(new Trader(machine, number, plan.seconds(), plan.seed()), new EngineGateway(),
-            new Bank(site, timeline, "t" + number, plan.seed()), new RedisWriter(site, timeline, "r" + number),
-            new RemoteReader(site, timeline, positions));
+            new Members(site, timeline, number), new Bank(site, timeline, "t" + number, plan.seed()),
+            new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
         load.orders.start(new Gateway.Context().link(site.link("append"))
             .replicas(Site.addresses(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new)), requests, ORDERS_PER_SECOND);
@@ -40,7 +40,7 @@ record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter red
 
     private List<ClientThread> threads()
     {
-        return List.of(bank, redis, reader);
+        return List.of(members, bank, redis, reader);
     }
 
     Map<String, Long> counts()
@@ -48,7 +48,7 @@ record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter red
         final Map<String, Long> counts = new TreeMap<>(redis.counts());
         counts.putAll(Map.of("appends", trader.history().durableCount(), "orders", orders.replyCount(),
             "trades", reader.count(SiteSetup.TRADES), "transfers", (long)bank.committed().size(),
-            "reader", reader.count(SiteSetup.QUOTES)));
+            "sessions", members.tradeCount(), "reader", reader.count(SiteSetup.QUOTES)));
 
         return counts;
     }
@@ -58,10 +58,11 @@ record Workloads(Trader trader, EngineGateway orders, Bank bank, RedisWriter red
     {
         trader.history().instruction(History.Instruction.REST);
         orders.stop();
+        members.stop();
         bank.stop();
         redis.stop();
-        Wait.require(() -> trader.history().isIdle() && orders.hasStopped() && bank.hasStopped() && redis.hasStopped(),
-            () -> "some writes still have no outcome");
+        Wait.require(() -> trader.history().isIdle() && orders.hasStopped() && members.hasStopped() && bank.hasStopped() &&
+            redis.hasStopped(), () -> "some writes still have no outcome");
     }
 
     /** Stops the clients in the office, without waiting for outcomes. */
