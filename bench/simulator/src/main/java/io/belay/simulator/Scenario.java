@@ -102,6 +102,10 @@ enum Scenario
     STORE_WRITE_FIRST_AFTER_A_FAILOVER(Mix.KV, (script) -> script.store().writeFirstAfterAFailover()),
     /** LASTS: a KvTime frame follows a command with a TTL that its sender has not seen. */
     STORE_TIME_BEHIND_A_TTL(Mix.KV, (script) -> script.store().sendTimeBehindATtl()),
+    /** LASTS: in format 5, the owner's clock is set forward by less than a second while no replica notices. */
+    STORE_SMALL_CLOCK_STEP(Mix.KV, (script) -> script.store().stepTheClockALittle()),
+    /** LASTS: in format 5, the replicas restart after all clocks were set forward. */
+    STORE_START_WITH_THE_CLOCK_AHEAD(Mix.KV, (script) -> script.store().startWithTheClockAhead()),
     /** SERIAL: keys that a prepared transaction has read are written and expire, while the primary's clock is ahead. */
     SHARD_WRITES_DURING_A_COMMIT(Mix.SHARDS, (script) -> script.shards().writeDuringACommit()),
     /** SNAPSHOT: a get, a view and a watch meet the lock of a transaction that has committed. */

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * Checks the TTL clock of a store against the true time of the world. Invariant: no key expires before its TTL has passed, except
- * as the guide's section "Expiry" allows, and every key expires soon afterwards once all faults are healed.
+ * as the guide's section "Expiry" allows for format 4, and every key expires soon afterwards once all faults are healed.
  */
 final class SimExpiry
 {
@@ -27,6 +27,8 @@ final class SimExpiry
     private static final long MS = 1_000_000L;
     /** A step of the owner's wall clock that is shorter than this may go unnoticed. */
     private static final long UNNOTICED_STEP_NS = 1_000 * MS;
+    /** How far timestamps may jump without the owner's mark. */
+    private static final long UNMARKED_JUMP_NS = 3 * MS;
     /** How far timestamps jump at a failover between nodes whose clocks agree. */
     private static final long FAILOVER_JUMP_NS = 3_000 * MS;
     /** How long a key may outlive its TTL in a healed world, in which owners may still change. */
@@ -36,6 +38,7 @@ final class SimExpiry
     private final Map<String, Life> lives = new TreeMap<>();
     private final List<WallClockReading> trustedReadings = new ArrayList<>();
     private SimEntry previous;
+    private boolean allowsExceptions = true;
 
     /** The value of the TTL clock according to the wall clock of a starting replica, and the true time. */
     private record WallClockReading(long ttlNow, long timeNs)
@@ -63,6 +66,11 @@ final class SimExpiry
     SimExpiry(final SimWorld world)
     {
         this.world = world;
+    }
+
+    void allowExceptions(final boolean isAllowed)
+    {
+        allowsExceptions = isAllowed;
     }
 
     /** Records the TTLs of a command that has taken effect. In format 3 a TTL is not a minimum. */
@@ -162,6 +170,7 @@ final class SimExpiry
         final Life life = lives.remove(key);
         if (null != life)
         {
+            life.allowanceNs = allowsExceptions ? life.allowanceNs : UNMARKED_JUMP_NS;
             final long livedNs = byFastestClock(world.nowNs() - life.startNs);
             world.tally().onStoreAnswer(life.allowanceNs < life.ttlNs ? "expiry checked" : "expiry excepted");
             Property.LASTS.check(livedNs + life.allowanceNs + MS >= life.ttlNs, () -> frame + " expires key " + key + " after " +

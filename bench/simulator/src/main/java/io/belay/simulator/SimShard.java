@@ -8,6 +8,7 @@ import io.belay.kv.state.ShardState;
 import io.belay.kv.state.TtlClock;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvBundleDecoder;
 import io.belay.sbe.kv.KvCommandDecoder;
@@ -43,8 +44,6 @@ import java.util.stream.Stream;
  */
 final class SimShard
 {
-    static final int OLD_FORMAT = 3;
-    static final int NEW_FORMAT = 4;
     static final int VALUE_LENGTH_MAX = 400;
 
     /** Upper bounds on the bytes of one entry of a table, and on the bytes that one simulated command adds. */
@@ -56,6 +55,7 @@ final class SimShard
     final SimExpiry expiry;
 
     private final SimWorld world;
+    private int storeFormat = StoreFormat.OLDEST;
     /** The result of each frame, in txid order. */
     private final List<Applied> applied = new ArrayList<>();
     private final Map<SimCommand.Id, Decision> decisions = new HashMap<>();
@@ -195,8 +195,7 @@ final class SimShard
             Property.MODEL.check(txid <= committed.size() && committed.get((int)txid - 1) == market.frame(frame.epoch(), txid),
                 () -> copy + " responds to " + market.frame(frame.epoch(), txid) + ", which is not committed");
             follow(committed.get((int)txid - 1), steps);
-            Property.MODEL.checkEqual(
-                isUpgraded ? NEW_FORMAT : OLD_FORMAT, store.state().format(), () -> "the format of " + copy);
+            Property.MODEL.checkEqual(storeFormat, store.state().format(), () -> "the format of " + copy);
             store.flush();
             checkKeys(copy, store, clock);
             checkKeys(copy, store, limit);
@@ -376,9 +375,16 @@ final class SimShard
 
     private void onFormat(final KvFormatDecoder format, final SimEntry frame)
     {
+        if (!isUpgraded || BooleanType.F == format.creates())
+        {
+            storeFormat = Math.max(storeFormat, format.format());
+            expiry.allowExceptions(storeFormat < StoreFormat.STRICT_TTLS);
+        }
+
         if (!isUpgraded)
         {
-            world.tally().onStoreAnswer(BooleanType.T == format.creates() ? "created in format 4" : "upgraded to format 4");
+            world.tally().onStoreAnswer(
+                (BooleanType.T == format.creates() ? "created in" : "upgraded to") + " format " + storeFormat);
             isUpgraded = true;
             watchableAfter = 1 == frame.txid ? 0 : clock;
             capacity = BooleanType.T == format.creates() ? format.capacity() : capacity;

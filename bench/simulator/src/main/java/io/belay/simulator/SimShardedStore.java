@@ -158,7 +158,7 @@ final class SimShardedStore implements AutoCloseable
         {
             world.nodes().forEach((node) -> node.jump(random.nextLong(-SKEW_MS_MAX, SKEW_MS_MAX)));
         }
-        start(random.any(SIZES), random.any(HISTORIES_NS));
+        start(random.any(SIZES), random.any(HISTORIES_NS), StoreFormat.NEWEST);
         replaceDeadClients();
         if (!random.oneIn(4))
         {
@@ -171,15 +171,15 @@ final class SimShardedStore implements AutoCloseable
     void startForScenario()
     {
         world.nodes().forEach((node) -> node.driftClock(0));
-        start(LARGE_SIZE, LONG_HISTORY_NS);
+        start(LARGE_SIZE, LONG_HISTORY_NS, StoreFormat.DEFAULT);
     }
 
-    private void start(final long size, final long historyNs)
+    private void start(final long size, final long historyNs, final int format)
     {
         isRunning = true;
         sizeBytes = size;
         markets.forEach((market) -> shards.add(new SimShardReplicas(
-            world, versions, new StoreConfig(NAME, market, size, historyNs, 0, StoreFormat.NEWEST, markets))));
+            world, versions, new StoreConfig(NAME, market, size, historyNs, 0, format, markets))));
         startReplicas();
         for (final SimNode node : world.nodes())
         {

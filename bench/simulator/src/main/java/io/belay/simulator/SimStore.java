@@ -5,6 +5,7 @@ import io.belay.kv.serve.StoreConfig;
 import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.MemoryStore;
 import io.belay.kv.state.VersionedStore;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
@@ -63,8 +64,9 @@ final class SimStore implements SimStoreReplica.Observer
         shard = new SimShard(world, world.ledger().market(world.markets().get(0).marketId()));
         historyNs = random.any(HISTORIES_NS);
         sizeBytes = random.any(SIZES);
-        format = random.nextBoolean() ? SimShard.NEW_FORMAT : SimShard.OLD_FORMAT;
+        final boolean isOld = !random.nextBoolean();
         usesUntilUpgrade = random.oneIn(3) ? Long.MAX_VALUE : random.nextInt(USES_BEFORE_UPGRADE_MAX);
+        format = isOld ? StoreFormat.OLDEST : 0 == usesUntilUpgrade % 2 ? StoreFormat.DEFAULT : StoreFormat.STRICT_TTLS;
         if (random.oneIn(3))
         {
             world.nodes().forEach((node) -> node.driftClock(0)); // TTLs are checked exactly only if no clock runs fast.
@@ -101,12 +103,19 @@ final class SimStore implements SimStoreReplica.Observer
     void startForScenario()
     {
         isRunning = true;
-        format = SimShard.NEW_FORMAT;
+        format = StoreFormat.DEFAULT;
         for (final SimNode node : world.nodes())
         {
             node.driftClock(0);
             start(node, Collections.max(SIZES));
         }
+    }
+
+    /** Replaces a replica with one that replays the log. */
+    void restartForScenario(final SimNode node)
+    {
+        replicas.remove(node).die();
+        start(node, Collections.max(SIZES));
     }
 
     SimStoreReplica replicaAt(final SimNode node)

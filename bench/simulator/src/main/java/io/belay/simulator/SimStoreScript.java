@@ -1,10 +1,15 @@
 package io.belay.simulator;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.replication.log.OwnerState;
+import io.belay.sbe.kv.BooleanType;
+import io.belay.sbe.kv.KvFormatEncoder;
+import io.belay.sbe.kv.MessageHeaderEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.function.BooleanSupplier;
 
-/** The steps of the {@link Scenario}s about the key-value store, which has format 4 and no clients of its own. */
+/** The steps of the {@link Scenario}s about the key-value store, which has format 4 or 5 and no clients of its own. */
 final class SimStoreScript
 {
     private static final long MS = 1_000_000L;
@@ -74,6 +79,38 @@ final class SimStoreScript
         Property.ALIVE.check(null != unseen.entry && !unseen.isAnswered(), () -> "the put is not in flight");
         await("the put is durable", unseen::isDurable);
         store.shard().expiry.checkAllExpire();
+    }
+
+    void stepTheClockALittle()
+    {
+        final SimClient writer = upgrade();
+        put(writer, "61", SimExpiry.TTL_MS_MAX / 4);
+        pauseReplicas(WAIT_MS_MAX * MS);
+        alpha.jump(alpha.wallMs() - world.wallMs() + SimExpiry.TTL_MS_MAX / 4);
+        put(writer, "62", 0);
+        pauseReplicas(0);
+        store.shard().expiry.checkAllExpire();
+    }
+
+    void startWithTheClockAhead()
+    {
+        put(upgrade(), "61", SimExpiry.TTL_MS_MAX);
+        world.nodes().forEach((node) -> node.jump(2L * SimExpiry.TTL_MS_MAX));
+        world.nodes().forEach(store::restartForScenario);
+        store.shard().expiry.checkAllExpire();
+    }
+
+    /** Upgrades the store to format 5, and returns the client that has done so. */
+    private SimClient upgrade()
+    {
+        final SimClient writer = connect(alpha);
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + KvFormatEncoder.BLOCK_LENGTH]);
+        new KvFormatEncoder().wrapAndApplyHeader(frame, 0, new MessageHeaderEncoder()).format((short)StoreFormat.STRICT_TTLS)
+            .creates(BooleanType.F);
+        put(writer, "60", 0);
+        await("the upgrade is durable", writer.append(marketId, frame.byteArray())::isDurable);
+
+        return writer;
     }
 
     private void pauseReplicas(final long durationNs)

@@ -64,7 +64,7 @@ final class StandaloneReplica
         store = new VersionedStore(file, 1);
         applier = new Applier(store, this::onResult);
         // The store has no capacity, so that it never shortens its history and keeps the intended number of versions.
-        apply(new KvFormatEncoder().wrapAndApplyHeader(frame, 0, header).capacity(0).format((short)StoreFormat.NEWEST)
+        apply(new KvFormatEncoder().wrapAndApplyHeader(frame, 0, header).capacity(0).format((short)StoreFormat.DEFAULT)
             .creates(BooleanType.T).limit());
         System.arraycopy(workload.value(), 0, keyAndValue, Workload.KEY_BYTES, Workload.VALUE_BYTES);
         for (long i = 0; i < (long)keys * VERSIONS_PER_KEY; i++)

@@ -9,11 +9,14 @@ import static io.belay.system.ReleaseShards.ACCOUNTS;
 import static io.belay.system.ReleaseShards.SECOND;
 import static io.belay.system.ReleaseShards.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -24,6 +27,7 @@ import io.belay.kv.BelayStore;
 import io.belay.kv.ReplicaStatistics;
 import io.belay.kv.Result;
 import io.belay.kv.Shards;
+import io.belay.kv.Statistic;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -84,6 +88,45 @@ class ReleasedShardsTest
             cluster.stores().serve(BETA);
 
             assertRecovered(release);
+            final BelayStore store = cluster.stores().connect(STORE);
+            Failures.assertFails(
+                Result.NO_STORE, "node 'alpha' runs a version without format 5", () -> store.upgrade(5, Set.of(GAMMA)));
+            assertFormat(4, store, STORE, THIRD);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void shouldUpgradeEachShardToFormat5AndASpareOneWhenARangeMovesThere(final Release release) throws IOException
+    {
+        startNodes(release);
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
+        assertRecovered(release);
+        final BelayStore store = cluster.stores().connect(STORE);
+        final Shards shards = store.shards();
+        shards.execute(shards.planner().drain(SECOND, STORE), (map) -> { });
+        assertFalse(shards.map().shards().contains(SECOND));
+
+        assertThrows(IllegalArgumentException.class, () -> store.upgrade(6, Set.of()));
+        assertEquals(1, store.upgrade(5, Set.of(GAMMA)).count());
+        assertEquals(0, store.upgrade(5, Set.of(GAMMA)).count());
+        assertEquals(0, store.upgrade(Set.of()).count());
+        assertEquals(5, store.format());
+        assertFormat(5, store, STORE, THIRD);
+        assertFormat(4, store, SECOND);
+
+        shards.execute(shards.planner().drain(THIRD, SECOND), (map) -> { });
+        assertFormat(5, store, SECOND);
+        assertEquals("[anna=100, ida=70, karl=101, paul=129]", ACCOUNTS.stream().map(store::get).toList().toString());
+    }
+
+    private static void assertFormat(final long format, final BelayStore store, final String... shards)
+    {
+        for (final String shard : shards)
+        {
+            Await.until("both replicas of " + shard + " have format " + format, () -> 2 == store.shards().statistics(shard)
+                .values().stream().filter((replica) -> null != replica && format == replica.get(Statistic.FORMAT).orElse(0))
+                .count(), () -> store.shards().statistics(shard));
         }
     }
 

@@ -3,6 +3,7 @@ package io.belay.cli.machine;
 import io.belay.cli.common.DevDefaults;
 import io.belay.coordination.server.Coordinator;
 import io.belay.driver.BelayDriver;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
@@ -70,7 +71,8 @@ final class DevCluster
         site.addNodes(text, Set.of(SiteMachine.Port.ENDPOINT));
         site.addMarkets(text, List.of(Site.SAMPLE_MARKETS, "limits"), "2s");
         text.section("A key-value store named risk, whose log is the market limits.")
-            .set("belay.kv.risk.markets", "limits").set("belay.kv.risk.size", "128m");
+            .set("belay.kv.risk.markets", "limits").set("belay.kv.risk.size", "128m")
+            .set("belay.kv.risk.format", Integer.toString(StoreFormat.NEWEST));
         text.section("The Redis gateway.").set(RedisKeys.LISTEN, site.nodes().get(0).address(SiteMachine.Port.REDIS))
             .set(RedisKeys.READ_MARKETS, Site.SAMPLE_MARKETS).set(RedisKeys.WRITE_MARKETS, Site.SAMPLE_MARKETS);
         text.section("Use little CPU time and disk space.").set("belay.driver.profile", "frugal")

@@ -151,8 +151,9 @@ final class SiteFeatures
 
         if (null != store)
         {
-            text.section("The key-value store, with one market for each shard, and the size of a shard's file.")
-                .set("belay.kv." + store + ".markets", String.join(",", shards())).suggest("belay.kv." + store + ".size", "1g");
+            text.section("The key-value store, with one market for each shard, the size of a shard's file, and its format.")
+                .set("belay.kv." + store + ".markets", String.join(",", shards())).suggest("belay.kv." + store + ".size", "1g")
+                .set("belay.kv." + store + ".format", Integer.toString(StoreFormat.NEWEST));
         }
 
         if (hasRedis)

@@ -844,11 +844,11 @@ public final class BelayStore extends Reads implements AutoCloseable
     /**
      * Returns the format of the store, as far as this client knows. Blocks only while another thread uses the store.
      *
-     * @return 3 for a store that version 0.2 has created and that is not {@linkplain #upgrade upgraded}, otherwise 4.
+     * @return 3 for a store that version 0.2 has created and that is not {@linkplain #upgrade upgraded}, otherwise 4 or 5.
      */
     public int format()
     {
-        return connection.withLock(() -> connection.isUpgraded() ? StoreFormat.NEWEST : StoreFormat.OLDEST);
+        return connection.withLock(connection::format);
     }
 
     /**
@@ -864,10 +864,25 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer upgrade(final Set<String> nodesWithoutReplica)
     {
+        return upgrade(StoreFormat.DEFAULT, nodesWithoutReplica);
+    }
+
+    /**
+     * Like {@link #upgrade(Set)}, but to a given format. Format 5, in which no key expires early, needs version 0.4 for all nodes
+     * and replicas. The shards are switched one after the other; after a failure, call this method again.
+     *
+     * @param format              4 or 5. A store that has a later format keeps it.
+     * @param nodesWithoutReplica the nodes that run no {@code belay kv serve}, and therefore need not respond.
+     * @return the response of the first shard, which is switched last.
+     * @throws IllegalArgumentException if the format is not supported, or a name is not that of a node.
+     * @throws StoreException as for {@link #upgrade(Set)}, or with {@link Result#CONFLICT} while a range is moving.
+     */
+    public Answer upgrade(final int format, final Set<String> nodesWithoutReplica)
+    {
         return connection.withLock(() ->
         {
-            final Answer answer = requireDone(StoreUpgrade.run(connection, nodesWithoutReplica));
-            connection.requireUpgraded("the upgrade");
+            final Answer answer = requireDone(StoreUpgrade.run(connection, format, nodesWithoutReplica));
+            connection.first.replicas.onFormat(format);
 
             return answer;
         });

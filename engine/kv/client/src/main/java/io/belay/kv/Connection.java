@@ -466,6 +466,12 @@ final class Connection implements AutoCloseable
         return router.isSharded() || first.replicas.isUpgraded();
     }
 
+    /** Returns the format of the first shard, which is upgraded last. */
+    int format()
+    {
+        return Math.max(first.replicas.format(), isUpgraded() ? StoreFormat.DEFAULT : StoreFormat.OLDEST);
+    }
+
     /** Throws unless the store has format 4. What is known of the format may be old, so the replicas are asked first. */
     void requireUpgraded(final String feature)
     {

@@ -92,8 +92,19 @@ final class ControlFrames
     /** Returns the first frame of a new shard. The owner's replica sets the capacity afterwards. */
     static Frame create()
     {
+        return setFormat(StoreFormat.DEFAULT, BooleanType.T);
+    }
+
+    /** Returns a frame that raises the format of a shard. It changes nothing in a shard that has that format or a later one. */
+    static Frame upgrade(final int format)
+    {
+        return setFormat(format, BooleanType.F);
+    }
+
+    private static Frame setFormat(final int format, final BooleanType creates)
+    {
         return (buffer, session, ticket) -> new KvFormatEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-            .session(session).ticket(ticket).capacity(0).format((short)StoreFormat.NEWEST).creates(BooleanType.T).limit();
+            .session(session).ticket(ticket).capacity(0).format((short)format).creates(creates).limit();
     }
 
     static Frame replaceMap(final ShardMap map)

@@ -2,12 +2,9 @@ package io.belay.kv;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.belay.kv.wire.StoreFormat;
-import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvCommitDecoder;
-import io.belay.sbe.kv.KvFormatEncoder;
 import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
@@ -175,12 +172,6 @@ final class FrameEncoder
     {
         slot.length = pin.wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket).pin(pinId)
             .timestamp(timestamp).durationMs(durationMs).sent(sent).limit();
-    }
-
-    void encodeUpgrade(final PendingCommand slot)
-    {
-        slot.length = new KvFormatEncoder().wrapAndApplyHeader(slot.bytes, 0, header).session(session).ticket(slot.ticket)
-            .capacity(0).format((short)StoreFormat.NEWEST).creates(BooleanType.F).limit();
     }
 
     void setStart(final PendingCommand slot, final long start)

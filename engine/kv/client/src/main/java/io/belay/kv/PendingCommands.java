@@ -216,14 +216,6 @@ final class PendingCommands implements LogAppender.Listener
         return enqueue(slot);
     }
 
-    long addUpgrade()
-    {
-        final PendingCommand slot = nextSlot();
-        encoder.encodeUpgrade(slot);
-
-        return enqueue(slot);
-    }
-
     private PendingCommand nextSlot()
     {
         assert !isFull() : "ticket " + next + " overwrites " + oldest + " in a window of " + WINDOW;

@@ -1,5 +1,6 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.UnroutableRanges;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.ReadMode;
@@ -71,6 +72,7 @@ final class RangeTransfer
     {
         createDestination();
         awaitDestination(destination::connect, () -> connection.failures.notWritable(destination));
+        upgradeDestination();
         final long sourceClock = sourceClock();
         reportProgress();
         while (require(step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable), destination).count() > 0)
@@ -118,6 +120,16 @@ final class RangeTransfer
                 new StoreException(Result.NO_OWNER, connection.failures.noOwnerMessage(destination)));
             require(connection.call(() -> connection.cycle.commands.track(
                 destination, destination.pendingCommands.addFrame(ControlFrames.create()))), destination);
+        }
+    }
+
+    /** A range must keep the guarantees of its format. */
+    private void upgradeDestination()
+    {
+        final int format = connection.withLock(() -> Math.max(connection.format(), source.replicas.format()));
+        if (format > StoreFormat.DEFAULT)
+        {
+            require(StoreUpgrade.upgrade(connection, destination, format), destination);
         }
     }
 

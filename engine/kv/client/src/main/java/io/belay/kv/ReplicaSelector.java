@@ -61,7 +61,7 @@ final class ReplicaSelector implements AutoCloseable
     private long timestampReceivedNs;
     private long highestTimestamp;
     private long reportedPresent;
-    private boolean isUpgraded;
+    private int format = StoreFormat.OLDEST;
     private boolean isSharded;
     private boolean isProbeDue = true;
 
@@ -202,7 +202,7 @@ final class ReplicaSelector implements AutoCloseable
 
         nodes = NodeAddresses.parse(decoder.nodes());
         polled.onStatus(status);
-        isUpgraded |= polled.format() > StoreFormat.OLDEST;
+        onFormat(polled.format());
         isSharded |= polled.shardInfo().isSharded();
         if (polled == selected && status.isReady())
         {
@@ -241,7 +241,7 @@ final class ReplicaSelector implements AutoCloseable
     /** A replica of release 4599dc31 skips the frames of format 4, so its data is wrong once the store is upgraded. */
     private boolean isOutdated(final StoreReplicaConnection connection)
     {
-        return isUpgraded && !connection.hasInfo();
+        return isUpgraded() && !connection.hasInfo();
     }
 
     /** Probes all replicas, unless that was done within the last {@link #PROBE_NS}. */
@@ -359,7 +359,18 @@ final class ReplicaSelector implements AutoCloseable
     /** Returns whether any replica has reported format 4 or later. */
     boolean isUpgraded()
     {
-        return isUpgraded;
+        return format > StoreFormat.OLDEST;
+    }
+
+    void onFormat(final int reported)
+    {
+        format = Math.max(format, reported);
+    }
+
+    /** Returns the highest format that any replica has reported. */
+    int format()
+    {
+        return format;
     }
 
     void observeTimestamp(final long timestamp)

@@ -282,10 +282,10 @@ public final class Shards
 
     private static boolean isCurrentVersion(final ReplicaStatistics replica)
     {
-        return replica.get(Statistic.NEWEST_FORMAT).orElse(0) >= StoreFormat.NEWEST;
+        return replica.get(Statistic.NEWEST_FORMAT).orElse(0) >= StoreFormat.DEFAULT;
     }
 
-    private static ShardMap requireIdle(final ShardMap map)
+    static ShardMap requireIdle(final ShardMap map)
     {
         if (map.isChanging())
         {

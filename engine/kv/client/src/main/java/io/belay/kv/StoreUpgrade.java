@@ -1,14 +1,17 @@
 package io.belay.kv;
 
 import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.ReadMode;
 
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Switches a store to the newest format, after checking that every replica can follow. */
+/** Switches a store to a later format, after checking that every replica can follow. */
 final class StoreUpgrade
 {
     private StoreUpgrade()
@@ -16,46 +19,90 @@ final class StoreUpgrade
     }
 
     /** Implements {@link BelayStore#upgrade}. The caller holds the connection's lock. */
-    static Answer run(final Connection connection, final Set<String> nodesWithoutReplica)
+    static Answer run(final Connection connection, final int format, final Set<String> nodesWithoutReplica)
     {
-        final ReplicaSurvey survey = new ReplicaSurvey(connection, connection.first);
-        final Map<String, ReplicaStatistics> replicas = survey.statistics();
-        if (!connection.isUpgraded())
+        if (format < StoreFormat.DEFAULT || format > StoreFormat.NEWEST)
         {
-            check(survey.nodeNames(), replicas, nodesWithoutReplica);
+            throw new IllegalArgumentException(
+                "format " + format + " is not in the range " + StoreFormat.DEFAULT + " to " + StoreFormat.NEWEST);
         }
 
-        return connection.call(connection.first, PendingCommands::addUpgrade);
+        new ReplicaSurvey(connection, connection.first).status();
+        final List<ShardConnection> others = format > StoreFormat.DEFAULT ? otherShards(connection) : List.of();
+        check(connection, Stream.concat(Stream.of(connection.first), others.stream()).toList(), format, nodesWithoutReplica);
+        for (final ShardConnection shard : others)
+        {
+            final Answer answer = upgrade(connection, shard, format);
+            if (!answer.isDone())
+            {
+                return answer;
+            }
+        }
+
+        // Clients take the format of the first shard for that of the store, so that shard comes last.
+        return upgrade(connection, connection.first, format);
     }
 
-    private static void check(final List<String> nodes, final Map<String, ReplicaStatistics> replicas, final Set<String> exempt)
+    static Answer upgrade(final Connection connection, final ShardConnection shard, final int format)
     {
-        final Set<String> names = new TreeSet<>(nodes);
-        replicas.entrySet().stream().filter((replica) -> null != replica.getValue()).map(Map.Entry::getKey).forEach(names::add);
-        if (!names.containsAll(exempt))
+        return connection.call(shard, (commands) -> commands.addFrame(ControlFrames.upgrade(format)));
+    }
+
+    /** Returns the shards that hold keys, except the first. A spare market is upgraded when a range moves to it. */
+    private static List<ShardConnection> otherShards(final Connection connection)
+    {
+        if (!connection.isUpgraded())
         {
-            throw new IllegalArgumentException("not all of " + new TreeSet<>(exempt) + " are nodes: the cluster has " + names);
+            return List.of();
         }
 
-        final List<String> problems = new ArrayList<>();
-        for (final String node : names)
+        return Shards.requireIdle(ShardQueries.map(connection, ReadMode.CURRENT)).shards().stream()
+            .map((market) -> connection.router.shard(connection.router.nameOf(market)))
+            .filter((shard) -> connection.first != shard).toList();
+    }
+
+    private static void check(
+        final Connection connection, final List<ShardConnection> shards, final int format, final Set<String> exempt)
+    {
+        final Set<String> names = new TreeSet<>();
+        final Set<String> problems = new LinkedHashSet<>();
+        boolean isNeeded = false;
+        for (final ShardConnection shard : shards)
         {
-            final ReplicaStatistics replica = replicas.get(node);
-            if (null == replica && !exempt.contains(node))
+            final ReplicaSurvey survey = new ReplicaSurvey(connection, shard);
+            final Map<String, ReplicaStatistics> replicas = survey.statistics();
+            final Set<String> nodes = new TreeSet<>(survey.nodeNames());
+            replicas.keySet().stream().filter((node) -> null != replicas.get(node)).forEach(nodes::add);
+            names.addAll(nodes);
+            if ((connection.first == shard ? connection.format() : shard.replicas.format()) < format)
             {
-                problems.add("no replica responds at node '" + node + "': start it and make it reachable with belay.node." +
-                    node + ".kv, or state that the node has none with 'belay kv upgrade --no-replica " + node + "'");
+                isNeeded = true;
+                nodes.stream().filter((node) -> null != replicas.get(node) || !exempt.contains(node))
+                    .forEach((node) -> problemAt(node, replicas.get(node), format).ifPresent(problems::add));
             }
-            else if (null != replica && replica.get(Statistic.NEWEST_FORMAT).orElse(0) < StoreFormat.NEWEST)
-            {
-                problems.add("the replica at node '" + node + "' runs a version without format " + StoreFormat.NEWEST +
-                    ": install this version there, and restart 'belay kv serve'");
-            }
+        }
+
+        if (isNeeded && !names.containsAll(exempt))
+        {
+            throw new IllegalArgumentException("not all of " + new TreeSet<>(exempt) + " are nodes: the cluster has " + names);
         }
 
         if (!problems.isEmpty())
         {
             throw new StoreException(Result.NO_STORE, "the store was not upgraded, because " + String.join("; and ", problems));
         }
+    }
+
+    private static Optional<String> problemAt(final String node, final ReplicaStatistics replica, final int format)
+    {
+        if (null == replica)
+        {
+            return Optional.of("no replica responds at node '" + node + "': start it and make it reachable with belay.node." +
+                node + ".kv, or state that the node has none with 'belay kv upgrade --no-replica " + node + "'");
+        }
+
+        return replica.get(Statistic.NEWEST_FORMAT).orElse(0) >= format ? Optional.empty() :
+            Optional.of("the replica at node '" + node + "' runs a version without format " + format +
+            ": install this version there, and restart 'belay kv serve'");
     }
 }

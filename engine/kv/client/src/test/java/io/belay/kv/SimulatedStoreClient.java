@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.belay.client.log.LogAppender;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.ReadKind;
@@ -126,7 +127,7 @@ public final class SimulatedStoreClient
 
     public long submitUpgrade()
     {
-        return track(cycle.first.pendingCommands.addUpgrade());
+        return track(cycle.first.pendingCommands.addFrame(ControlFrames.upgrade(StoreFormat.DEFAULT)));
     }
 
     public long submitAgain(final byte[] command)

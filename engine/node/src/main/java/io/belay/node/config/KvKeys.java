@@ -106,7 +106,7 @@ public final class KvKeys
             settings.durationNs(PREFIX + name + ".history", "30m", SECOND_NS, YEAR_NS),
             settings.durationNs(PREFIX + name + ".snapshot.interval", "10m", SECOND_NS, YEAR_NS),
             settings.count(
-                PREFIX + name + ".format", Integer.toString(StoreFormat.NEWEST), StoreFormat.OLDEST, StoreFormat.NEWEST),
+                PREFIX + name + ".format", Integer.toString(StoreFormat.DEFAULT), StoreFormat.OLDEST, StoreFormat.NEWEST),
             readHeat(PREFIX + name),
             settings.count(PREFIX + name + MOVE_PACE, Integer.toString(RangeMover.DEFAULT_PACE_PERCENT), 1, 100)));
     }

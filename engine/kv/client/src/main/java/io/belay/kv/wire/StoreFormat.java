@@ -5,8 +5,12 @@ public final class StoreFormat
 {
     /** The format of release 4599dc31. A store has this format until its log contains a KvFormat frame. */
     public static final int OLDEST = 3;
+    /** The format of release f33dd25b. Stores are created in it, and upgraded to it, unless another one is requested. */
+    public static final int DEFAULT = 4;
+    /** The first format in which no key expires early, whatever the clocks do. Otherwise it equals format 4. */
+    public static final int STRICT_TTLS = 5;
     /** The newest format that this version can apply. */
-    public static final int NEWEST = 4;
+    public static final int NEWEST = STRICT_TTLS;
 
     /** The maximum number of adds in one command. Their sums are stored with its result. */
     public static final int ADDS_MAX = 1000;

@@ -66,11 +66,11 @@ public record StoreConfig(
         this(name, market, sizeBytes, historyNs, snapshotIntervalNs, format, List.of(market));
     }
 
-    /** Configures a store with one market that is created in the newest format. */
+    /** Configures a store with one market that is created in the default format. */
     public StoreConfig(
         final String name, final String market, final long sizeBytes, final long historyNs, final long snapshotIntervalNs)
     {
-        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, StoreFormat.NEWEST);
+        this(name, market, sizeBytes, historyNs, snapshotIntervalNs, StoreFormat.DEFAULT);
     }
 
     boolean isFirstShard()

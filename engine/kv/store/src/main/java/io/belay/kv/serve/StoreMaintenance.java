@@ -221,11 +221,15 @@ public final class StoreMaintenance
         if (isOwner && 0 == state.txid() && (config.format() > StoreFormat.OLDEST || !config.isFirstShard()))
         {
             send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
-                .format((short)StoreFormat.NEWEST).creates(BooleanType.T).limit());
+                .format((short)Math.max(StoreFormat.DEFAULT, config.format())).creates(BooleanType.T).limit());
         }
         else if (advanceTo > state.clock() && advanceTicket != sent) // After each KvAdvance, the other frames go first.
         {
             sendAdvance();
+        }
+        else if (isOwner && time.lacksTimeBeforeStart() && store.expiryIndex().hasTtl())
+        {
+            send(UpkeepKind.TICK, 0); // A KvTime frame would discard that time.
         }
         else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
         {
@@ -401,7 +405,7 @@ public final class StoreMaintenance
         }
         else
         {
-            send(UpkeepKind.TICK, state.isUpgraded() ? time.presentTimestamp() : 0);
+            send(UpkeepKind.TICK, state.isUpgraded() && !time.lacksTimeBeforeStart() ? time.presentTimestamp() : 0);
         }
     }
 

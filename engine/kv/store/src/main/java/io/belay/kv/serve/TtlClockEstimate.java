@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
  * process's monotonic clock. The estimate never exceeds the start of a TTL plus the time since that TTL was observed, so every
  * error makes keys live longer.
  * <p>
- * The exception is the time before the replica first caught up with its log. It was not observed, so the wall clock is trusted.
+ * The time before the replica first caught up with its log was not observed. Format 4 trusts the wall clock for it. Format 5
+ * counts it only if the next frame shows that the timestamps have not jumped.
  */
 final class TtlClockEstimate
 {
@@ -28,7 +29,8 @@ final class TtlClockEstimate
     private final ShardState state;
     private final TtlClock ttlClock;
     private boolean isLive;
-    private boolean isFromWallClock;
+    /** Whether the estimate dates from the replica's start, so that the next frames are more accurate. */
+    private boolean isProvisional;
     private boolean hasWallClockStepped;
     private long nowNs;
     private long nowMs;
@@ -71,7 +73,7 @@ final class TtlClockEstimate
         nowMs = timeMs;
         if (!isLive)
         {
-            startFromWallClock();
+            start();
             isLive = hasCaughtUp;
         }
         else if (basis != state.clock())
@@ -87,21 +89,22 @@ final class TtlClockEstimate
         lowestTtlStart = Version.NEVER;
     }
 
-    private void startFromWallClock()
+    private void start()
     {
         // A paused clock that has not passed the start of the newest TTL does not show when that TTL began.
         final boolean isAgeUnknown = ttlClock.isPaused() && ttlClock.lastTtlStart() >= ttlClock.now();
-        isFromWallClock = true;
-        set(Math.min(wallClock() - ttlClock.offset(), isAgeUnknown ? ttlClock.lastTtlStart() : Version.NEVER));
+        isProvisional = true;
+        set(state.hasStrictTtls() ? ttlClock.now() :
+            Math.min(wallClock() - ttlClock.offset(), isAgeUnknown ? ttlClock.lastTtlStart() : Version.NEVER));
     }
 
     private void onFrames()
     {
         // Following every frame would lose its latency. A paused clock is known to be behind, unless it has just been set.
         final boolean wasSet = seenSetAt != ttlClock.setAt();
-        if (ttlClock.isPaused() ? wasSet && isFromWallClock : wasSet || isFromWallClock || seenEpoch != state.epoch())
+        if (ttlClock.isPaused() ? wasSet && isProvisional : wasSet || isProvisional || seenEpoch != state.epoch())
         {
-            isFromWallClock = false;
+            isProvisional = false;
             set(ttlClock.now());
         }
         else if (value() > lowestTtlStart || value() < ttlClock.now())
@@ -121,6 +124,12 @@ final class TtlClockEstimate
     boolean isLive()
     {
         return isLive;
+    }
+
+    /** Returns whether the estimate lacks the time before the replica's start, which a frame with a timestamp can still add. */
+    boolean lacksTimeBeforeStart()
+    {
+        return state.hasStrictTtls() && isProvisional && !ttlClock.isPaused();
     }
 
     long value()

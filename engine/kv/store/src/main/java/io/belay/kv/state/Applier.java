@@ -192,6 +192,7 @@ public final class Applier
         {
             state.foreignCount++;
             state.foreignTxid = state.txid;
+            ttlClock.onSkippedMessage();
 
             return;
         }
@@ -271,6 +272,11 @@ public final class Applier
             0 != maintenanceFrame.number())
         {
             return maintenanceFrame.number();
+        }
+
+        if (ttlClock.isIntervalUnknown())
+        {
+            return 0;
         }
 
         if (KvCommandDecoder.TEMPLATE_ID == template)
@@ -387,7 +393,13 @@ public final class Applier
         store.flush();
         result.count = 1;
         setCapacity(BooleanType.T == formatFrame.creates() ? formatFrame.capacity() : 0);
+        final boolean wasUpgraded = state.isUpgraded();
         state.format = formatFrame.format();
+        if (wasUpgraded)
+        {
+            return;
+        }
+
         // Format 3 does not store the following fields, so their values so far differ between replicas.
         state.upgradedAt = state.clock;
         state.changesAfter = 1 == state.txid ? 0 : state.clock;

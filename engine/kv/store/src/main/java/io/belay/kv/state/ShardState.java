@@ -222,6 +222,12 @@ public final class ShardState
         return format > StoreFormat.OLDEST;
     }
 
+    /** Returns whether the store has format 5 or later, in which the TTL clock trusts no wall clock. */
+    public boolean hasStrictTtls()
+    {
+        return format >= StoreFormat.STRICT_TTLS;
+    }
+
     public long epoch()
     {
         return epoch;

@@ -11,6 +11,9 @@ import org.agrona.DirectBuffer;
  * Normally the clock is the commit timestamp minus a constant offset. It is <i>paused</i> whenever the timestamps may have
  * jumped or have stalled. It is then advanced only by KvTime frames, which a replica derives from its monotonic clock,
  * until one of them shows that the timestamps follow the wall clock again. In format 3 the clock equals the commit timestamp.
+ * <p>
+ * Format 4 infers jumps from the times that senders state, and misses small ones. Format 5 also has the owner's
+ * {@linkplain Hlc#isAfterJump marks}, and advances only by time that the owner or a replica has measured.
  */
 public final class TtlClock
 {
@@ -82,12 +85,49 @@ public final class TtlClock
     {
         // A client states the highest timestamp that it has seen, which another shard may have raised.
         final long reached = sent <= state.clock ? state.ownClock() : Math.min(sent, timestamp);
-        if (!isPaused() && (isNewEpoch() || timestamp - reached > JUMP_MIN) && expiryIndex.hasTtl())
+        if (isIntervalUnknown())
         {
-            state.ttlPausedAt = reached - state.ttlOffset;
+            // The sender's time may include a jump, so it only delays the start of new TTLs. If those began at the paused value,
+            // no replica could add the interval afterwards.
+            if (pauseAt(state.ownClock()))
+            {
+                state.lastTtlStart = Math.max(state.lastTtlStart, reached - state.ttlOffset + PAUSED_MARGIN);
+            }
+        }
+        else if (isNewEpoch() || timestamp - reached > JUMP_MIN)
+        {
+            pauseAt(reached);
         }
 
         state.clockEpoch = state.epoch;
+    }
+
+    /** Must be called for a message that is not valid, because its frame may be the only one that marks a jump. */
+    void onSkippedMessage()
+    {
+        if (isIntervalUnknown())
+        {
+            pauseAt(state.ownClock());
+        }
+    }
+
+    /** Returns whether format 5 disregards the time between the previous frame and the one that is being applied. */
+    boolean isIntervalUnknown()
+    {
+        return state.hasStrictTtls() && (isNewEpoch() || Hlc.isAfterJump(state.hlc));
+    }
+
+    /** Returns false if the clock is paused already, or no key has a TTL. */
+    private boolean pauseAt(final long timestamp)
+    {
+        if (isPaused() || !expiryIndex.hasTtl())
+        {
+            return false;
+        }
+
+        state.ttlPausedAt = timestamp - state.ttlOffset;
+
+        return true;
     }
 
     /**
@@ -115,7 +155,8 @@ public final class TtlClock
     /** Starts a TTL, given as a difference of timestamps, in the current command, and returns its expiry. */
     long startTtl(final long span)
     {
-        state.lastTtlStart = isPaused() ? now() + PAUSED_MARGIN : now();
+        state.lastTtlStart =
+            !isPaused() ? now() : Math.max(now() + PAUSED_MARGIN, state.hasStrictTtls() ? state.lastTtlStart : 0);
         state.lastTtlTimestamp = state.clock;
 
         return state.lastTtlStart + span;

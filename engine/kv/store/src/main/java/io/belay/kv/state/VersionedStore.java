@@ -135,9 +135,9 @@ public final class VersionedStore
     public void commit()
     {
         flush();
-        if (state.isUpgraded())
+        for (int format = StoreFormat.OLDEST; format < state.format; format++)
         {
-            key.buffer.putByte(0, (byte)StoreFormat.OLDEST);
+            key.buffer.putByte(0, (byte)format);
             tables.delete(Table.STATE, key.first(STATE_KEY_LENGTH));
         }
 

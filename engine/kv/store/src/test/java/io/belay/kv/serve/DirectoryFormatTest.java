@@ -68,7 +68,7 @@ class DirectoryFormatTest
     private void assertRefused()
     {
         final IOException failure = assertThrows(IOException.class, this::open);
-        assertTrue(failure.getMessage().contains("the store has format 5"), failure::getMessage);
+        assertTrue(failure.getMessage().contains("the store has format 6"), failure::getMessage);
         assertFalse(Files.exists(root.resolve("stock.aside")));
     }
 

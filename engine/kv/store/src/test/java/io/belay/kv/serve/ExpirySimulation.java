@@ -39,7 +39,6 @@ final class ExpirySimulation
     private static final long STANDBY_DELAY_MS = 1_000 + SLEEP_MS;
     private static final long STATUS_INTERVAL_MS = 100;
     private static final long CEILING_MS = 3_000;
-    private static final StoreConfig CONFIG = new StoreConfig("stock", "stock", 1L << 30, TimeUnit.DAYS.toNanos(365), 1);
 
     final Machine[] machines = { new Machine(), new Machine() };
     /** Applies each frame at the moment that it gets its timestamp. */
@@ -50,6 +49,7 @@ final class ExpirySimulation
     int faultPercent;
     long nowMs;
     private final Random random;
+    private final StoreConfig config;
     private final List<LogEntry> log = new ArrayList<>();
     private final Queue<Append> appends = new PriorityQueue<>(Comparator.comparingLong(Append::arrivalMs));
     private final NavigableSet<Long> pauseEndsMs = new TreeSet<>(Set.of(0L));
@@ -59,6 +59,10 @@ final class ExpirySimulation
     private long epoch = 1;
     private long ownerlessUntilMs;
     private long hlc;
+    /** When a frame last advanced the TTL clock. In format 5, a replica that starts may be unable to count the time since. */
+    private long lastAdvanceMs;
+    /** That time also extends the TTLs that begin until the clock runs again. */
+    private long unobservedMs;
     private long sequence;
     private long reportedPresent;
 
@@ -83,7 +87,7 @@ final class ExpirySimulation
         long expiredMs;
         /** How much of the TTL the exceptions in the guide allow to be lost. */
         long excusedMs;
-        /** The duration of the failovers that began while the TTL clock was paused. */
+        /** The duration of the failovers that began while the TTL clock was paused, and the time that no replica has observed. */
         long outageMs;
         /** The faults of frames that have concerned the TTL clock during this key's life, or its expiry. */
         private long frameFaultCount;
@@ -138,9 +142,14 @@ final class ExpirySimulation
 
         void start()
         {
-            maintenance = new StoreMaintenance(CONFIG, shard.store, shard.applier, outbox, -++sequence, nowNs());
+            maintenance = new StoreMaintenance(config, shard.store, shard.applier, outbox, -++sequence, nowNs());
             shard.setListener(maintenance::onResult);
             hasCaughtUp = false;
+            if (reference.state.hasStrictTtls())
+            {
+                unobservedMs += nowMs - lastAdvanceMs;
+                living.values().forEach((key) -> key.outageMs += nowMs - lastAdvanceMs);
+            }
         }
 
         void stop()
@@ -199,9 +208,10 @@ final class ExpirySimulation
         }
     }
 
-    ExpirySimulation(final Random random)
+    ExpirySimulation(final Random random, final int format)
     {
         this.random = random;
+        config = new StoreConfig("stock", "stock", 1L << 30, TimeUnit.DAYS.toNanos(365), 1, format);
         Stream.of(machines).forEach(Machine::start);
         run(100);
     }
@@ -325,10 +335,13 @@ final class ExpirySimulation
         }
 
         hlc = Math.max(hlc + 1, Hlc.of(owner().wallMs(), 0));
-        excuseSmallJump();
+        onTimestamp();
         log.add(new LogEntry(nowMs, nowMs + STEP_MS * random.nextInt(3), epoch, hlc, append.frame));
         reference.epoch(epoch);
+        final long before = reference.store.ttlClock().now();
         reference.apply(append.frame.byteArray(), hlc);
+        lastAdvanceMs = reference.store.ttlClock().now() > before ? nowMs : lastAdvanceMs;
+        unobservedMs = reference.store.ttlClock().isPaused() ? unobservedMs : 0;
         for (final Iterator<Key> keys = living.values().iterator(); keys.hasNext();)
         {
             final Key key = keys.next();
@@ -345,20 +358,23 @@ final class ExpirySimulation
         if (null != append.key)
         {
             append.key.writtenMs = nowMs;
+            append.key.outageMs = unobservedMs;
             living.put(append.key.name, append.key);
         }
     }
 
-    /** Within an epoch, the guide allows a jump of less than a second to shorten TTLs. */
-    private void excuseSmallJump()
+    /** The owner marks jumps within an epoch. In format 4, the guide allows those of less than a second to shorten TTLs. */
+    private void onTimestamp()
     {
         final LogEntry last = log.isEmpty() ? null : log.get(log.size() - 1);
-        final long jumpMs = null == last || epoch != last.epoch ? 0 : Hlc.millis(hlc - last.hlc) - (nowMs - last.receivedMs);
+        final long jumpMs = null == last || epoch != last.epoch ? 0 :
+            Hlc.millis(hlc) - Hlc.millis(last.hlc) - (nowMs - last.receivedMs);
+        hlc = 0 == jumpMs ? hlc : hlc | Hlc.AFTER_JUMP;
         excuse(jumpMs > 0 && jumpMs <= 1_000 ? jumpMs : 0);
     }
 
     void excuse(final long ms)
     {
-        living.values().forEach((key) -> key.excusedMs += ms);
+        living.values().forEach((key) -> key.excusedMs += reference.state.hasStrictTtls() ? 0 : ms);
     }
 }

@@ -3,8 +3,10 @@ package io.belay.kv.serve;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.wire.FuzzRun;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -29,48 +31,54 @@ class ExpirySimulationTest
         FAILOVER, OTHER_MARKET, CLOCK_STEP, RESTART, MISSING_REPLICA, LOSSY_LOG
     }
 
-    @Test
-    void shouldExpireKeysOnTimeWithoutFaults()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldExpireKeysOnTimeWithoutFaults(final int format)
     {
-        check(EnumSet.noneOf(Fault.class), 0);
+        check(format, EnumSet.noneOf(Fault.class), 0);
     }
 
-    @Test
-    void shouldKeepTtlsThroughFailoversAndRestarts()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldKeepTtlsThroughFailoversAndRestarts(final int format)
     {
-        check(EnumSet.of(Fault.FAILOVER, Fault.OTHER_MARKET, Fault.RESTART), 300);
+        check(format, EnumSet.of(Fault.FAILOVER, Fault.OTHER_MARKET, Fault.RESTART), 300);
     }
 
-    @Test
-    void shouldKeepTtlsThroughFailoversAndClockSteps()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldKeepTtlsThroughFailoversAndClockSteps(final int format)
     {
-        check(EnumSet.of(Fault.FAILOVER, Fault.OTHER_MARKET, Fault.CLOCK_STEP), 300);
+        check(format, EnumSet.of(Fault.FAILOVER, Fault.OTHER_MARKET, Fault.CLOCK_STEP), 300);
     }
 
-    @Test
-    void shouldKeepTtlsWhenFramesAreLostDelayedAndDuplicated()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldKeepTtlsWhenFramesAreLostDelayedAndDuplicated(final int format)
     {
-        check(EnumSet.of(Fault.FAILOVER, Fault.CLOCK_STEP, Fault.LOSSY_LOG), 1_000);
+        check(format, EnumSet.of(Fault.FAILOVER, Fault.CLOCK_STEP, Fault.LOSSY_LOG), 1_000);
     }
 
-    @Test
-    void shouldKeepTtlsWhileAReplicaIsMissing()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldKeepTtlsWhileAReplicaIsMissing(final int format)
     {
-        check(EnumSet.of(Fault.FAILOVER, Fault.MISSING_REPLICA), 1_500);
+        check(format, EnumSet.of(Fault.FAILOVER, Fault.MISSING_REPLICA), 1_500);
     }
 
     /** A missing replica together with a wrong clock can delay expiry for as long as the replica is missing. */
-    @Test
-    void shouldExpireNoKeyEarlyAndAllKeysEventuallyUnderAllFaults()
+    @ParameterizedTest
+    @ValueSource(ints = {StoreFormat.DEFAULT, StoreFormat.STRICT_TTLS})
+    void shouldExpireNoKeyEarlyAndAllKeysEventuallyUnderAllFaults(final int format)
     {
-        check(EnumSet.allOf(Fault.class), DURATION_MS);
+        check(format, EnumSet.allOf(Fault.class), DURATION_MS);
     }
 
-    private static void check(final Set<Fault> faults, final long lateMsPerFault)
+    private static void check(final int format, final Set<Fault> faults, final long lateMsPerFault)
     {
         FuzzRun.of("expiry with " + faults, ROUNDS, (random) ->
         {
-            new Round(random, faults).run(lateMsPerFault);
+            new Round(random, format, faults).run(lateMsPerFault);
             return false;
         });
     }
@@ -83,11 +91,11 @@ class ExpirySimulationTest
         private final NavigableMap<Long, String> events = new TreeMap<>();
         private long lowestOffsetMs;
 
-        Round(final Random random, final Set<Fault> faults)
+        Round(final Random random, final int format, final Set<Fault> faults)
         {
             this.random = random;
             this.faults = faults;
-            simulation = new ExpirySimulation(random);
+            simulation = new ExpirySimulation(random, format);
             simulation.faultPercent = faults.contains(Fault.LOSSY_LOG) ? 5 : 0;
         }
 
@@ -153,7 +161,7 @@ class ExpirySimulationTest
             return subject + (machine.isRunning() ? machine.wallOffsetMs : "stopped");
         }
 
-        /** The guide allows a replica that starts to shorten TTLs by as much as its clock is ahead. */
+        /** In format 4, the guide allows a replica that starts to shorten TTLs by as much as its clock is ahead. */
         private void start(final ExpirySimulation.Machine machine)
         {
             machine.start();

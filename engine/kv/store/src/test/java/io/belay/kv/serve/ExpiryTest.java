@@ -3,6 +3,7 @@ package io.belay.kv.serve;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.kv.wire.StoreFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +16,7 @@ class ExpiryTest
 {
     private static final long HOUR_MS = ExpirySimulation.HOUR_MS;
 
-    private final ExpirySimulation simulation = new ExpirySimulation(new Random(1));
+    private final ExpirySimulation simulation = new ExpirySimulation(new Random(1), StoreFormat.DEFAULT);
 
     private void assertExpires(final ExpirySimulation.Key key, final long lateMsMax)
     {

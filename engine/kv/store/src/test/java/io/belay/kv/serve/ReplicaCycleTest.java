@@ -56,7 +56,7 @@ class ReplicaCycleTest
         client.watchKey("a", 0);
         replica.run(2_000);
 
-        assertTrouble("has stopped after txid " + txid + ", because the store has format 5");
+        assertTrouble("has stopped after txid " + txid + ", because the store has format 6");
         assertFalse(client.isReplicaReady);
         assertEquals(List.of(), client.takePages());
         assertEquals(List.of(client.trouble), replica.logged);

@@ -200,13 +200,13 @@ class FormatUpgradeTest
     @Test
     void shouldStopBeforeAFrameWithAnUnknownFormat()
     {
-        assertThrows(UnknownFormatException.class, () -> shard.apply(TestCommand.create(5, CAPACITY)));
+        assertThrows(UnknownFormatException.class, () -> shard.apply(TestCommand.create(6, CAPACITY)));
         shard.put("a", "1");
         final String before = shard.summary();
 
-        final Exception failure = assertThrows(UnknownFormatException.class, () -> shard.apply(TestCommand.upgrade(5)));
+        final Exception failure = assertThrows(UnknownFormatException.class, () -> shard.apply(TestCommand.upgrade(6)));
 
-        assertTrue(failure.getMessage().contains("has format 5"), failure::getMessage);
+        assertTrue(failure.getMessage().contains("has format 6"), failure::getMessage);
         assertEquals(before, shard.summary());
     }
 

@@ -54,11 +54,11 @@ public final class TestShard
         epoch = Math.max(1, state.epoch);
     }
 
-    /** Creates a store of the newest format on the heap. */
+    /** Creates a store of format 4 on the heap. */
     public static TestShard created(final long capacity)
     {
         final TestShard shard = new TestShard(new MemoryStore());
-        shard.apply(TestCommand.create(StoreFormat.NEWEST, capacity));
+        shard.apply(TestCommand.create(StoreFormat.DEFAULT, capacity));
 
         return shard;
     }
