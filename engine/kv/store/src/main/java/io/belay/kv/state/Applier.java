@@ -274,11 +274,6 @@ public final class Applier
             return maintenanceFrame.number();
         }
 
-        if (ttlClock.isIntervalUnknown())
-        {
-            return 0;
-        }
-
         if (KvCommandDecoder.TEMPLATE_ID == template)
         {
             return ttlClock.isNewEpoch() ? timestamp - FAILOVER_JUMP_MAX : timestamp;

@@ -85,18 +85,9 @@ public final class TtlClock
     {
         // A client states the highest timestamp that it has seen, which another shard may have raised.
         final long reached = sent <= state.clock ? state.ownClock() : Math.min(sent, timestamp);
-        if (isIntervalUnknown())
+        if (isIntervalUnknown() || isNewEpoch() || timestamp - reached > JUMP_MIN)
         {
-            // The sender's time may include a jump, so it only delays the start of new TTLs. If those began at the paused value,
-            // no replica could add the interval afterwards.
-            if (pauseAt(state.ownClock()))
-            {
-                state.lastTtlStart = Math.max(state.lastTtlStart, reached - state.ttlOffset + PAUSED_MARGIN);
-            }
-        }
-        else if (isNewEpoch() || timestamp - reached > JUMP_MIN)
-        {
-            pauseAt(reached);
+            pauseAt(isIntervalUnknown() ? state.ownClock() : reached); // The sender's time may include a jump.
         }
 
         state.clockEpoch = state.epoch;
@@ -112,22 +103,17 @@ public final class TtlClock
     }
 
     /** Returns whether format 5 disregards the time between the previous frame and the one that is being applied. */
-    boolean isIntervalUnknown()
+    private boolean isIntervalUnknown()
     {
         return state.hasStrictTtls() && (isNewEpoch() || Hlc.isAfterJump(state.hlc));
     }
 
-    /** Returns false if the clock is paused already, or no key has a TTL. */
-    private boolean pauseAt(final long timestamp)
+    private void pauseAt(final long timestamp)
     {
-        if (isPaused() || !expiryIndex.hasTtl())
+        if (!isPaused() && expiryIndex.hasTtl())
         {
-            return false;
+            state.ttlPausedAt = timestamp - state.ttlOffset;
         }
-
-        state.ttlPausedAt = timestamp - state.ttlOffset;
-
-        return true;
     }
 
     /**
@@ -155,8 +141,7 @@ public final class TtlClock
     /** Starts a TTL, given as a difference of timestamps, in the current command, and returns its expiry. */
     long startTtl(final long span)
     {
-        state.lastTtlStart =
-            !isPaused() ? now() : Math.max(now() + PAUSED_MARGIN, state.hasStrictTtls() ? state.lastTtlStart : 0);
+        state.lastTtlStart = isPaused() ? now() + PAUSED_MARGIN : now();
         state.lastTtlTimestamp = state.clock;
 
         return state.lastTtlStart + span;

@@ -59,10 +59,9 @@ final class ExpirySimulation
     private long epoch = 1;
     private long ownerlessUntilMs;
     private long hlc;
-    /** When a frame last advanced the TTL clock. In format 5, a replica that starts may be unable to count the time since. */
+    /** When a frame last advanced the TTL clock, and whether one has done so since the clock was paused. */
     private long lastAdvanceMs;
-    /** That time also extends the TTLs that begin until the clock runs again. */
-    private long unobservedMs;
+    private boolean hasMeasuredPause;
     private long sequence;
     private long reportedPresent;
 
@@ -145,11 +144,7 @@ final class ExpirySimulation
             maintenance = new StoreMaintenance(config, shard.store, shard.applier, outbox, -++sequence, nowNs());
             shard.setListener(maintenance::onResult);
             hasCaughtUp = false;
-            if (reference.state.hasStrictTtls())
-            {
-                unobservedMs += nowMs - lastAdvanceMs;
-                living.values().forEach((key) -> key.outageMs += nowMs - lastAdvanceMs);
-            }
+            allowUncountedTime();
         }
 
         void stop()
@@ -341,7 +336,12 @@ final class ExpirySimulation
         final long before = reference.store.ttlClock().now();
         reference.apply(append.frame.byteArray(), hlc);
         lastAdvanceMs = reference.store.ttlClock().now() > before ? nowMs : lastAdvanceMs;
-        unobservedMs = reference.store.ttlClock().isPaused() ? unobservedMs : 0;
+        if (null != append.key && reference.store.ttlClock().isPaused() && !hasMeasuredPause)
+        {
+            allowUncountedTime();
+        }
+
+        hasMeasuredPause = reference.store.ttlClock().isPaused() && (hasMeasuredPause || lastAdvanceMs == nowMs);
         for (final Iterator<Key> keys = living.values().iterator(); keys.hasNext();)
         {
             final Key key = keys.next();
@@ -358,7 +358,6 @@ final class ExpirySimulation
         if (null != append.key)
         {
             append.key.writtenMs = nowMs;
-            append.key.outageMs = unobservedMs;
             living.put(append.key.name, append.key);
         }
     }
@@ -371,6 +370,12 @@ final class ExpirySimulation
             Hlc.millis(hlc) - Hlc.millis(last.hlc) - (nowMs - last.receivedMs);
         hlc = 0 == jumpMs ? hlc : hlc | Hlc.AFTER_JUMP;
         excuse(jumpMs > 0 && jumpMs <= 1_000 ? jumpMs : 0);
+    }
+
+    /** In format 5, the guide allows a replica's start, and a TTL right after a jump, to lose the time since the last frame. */
+    private void allowUncountedTime()
+    {
+        living.values().forEach((key) -> key.outageMs += reference.state.hasStrictTtls() ? nowMs - lastAdvanceMs : 0);
     }
 
     void excuse(final long ms)
