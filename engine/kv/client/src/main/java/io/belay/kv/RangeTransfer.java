@@ -129,6 +129,7 @@ final class RangeTransfer
         final int format = connection.withLock(() -> Math.max(connection.format(), source.replicas.format()));
         if (format > StoreFormat.DEFAULT)
         {
+            StoreUpgrade.checkRespondingReplicas(connection, destination, format);
             require(StoreUpgrade.upgrade(connection, destination, format), destination);
         }
     }

@@ -48,6 +48,18 @@ final class StoreUpgrade
         return connection.call(shard, (commands) -> commands.addFrame(ControlFrames.upgrade(format)));
     }
 
+    /** Throws if a replica of a shard that the upgrade of its store has left out reports a version without the format. */
+    static void checkRespondingReplicas(final Connection connection, final ShardConnection shard, final int format)
+    {
+        final Optional<String> problem = connection.withLock(() -> shard.replicas.format() >= format ? Optional.empty() :
+            new ReplicaSurvey(connection, shard).statistics().entrySet().stream().filter((each) -> null != each.getValue())
+                .flatMap((each) -> problemAt(each.getKey(), each.getValue(), format).stream()).findFirst());
+        if (problem.isPresent())
+        {
+            throw new StoreException(Result.NO_STORE, "no range can move to '" + shard.market() + "', because " + problem.get());
+        }
+    }
+
     /** Returns the shards that hold keys, except the first. A spare market is upgraded when a range moves to it. */
     private static List<ShardConnection> otherShards(final Connection connection)
     {

@@ -223,13 +223,13 @@ public final class StoreMaintenance
             send(formatEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1).capacity(config.capacity())
                 .format((short)Math.max(StoreFormat.DEFAULT, config.format())).creates(BooleanType.T).limit());
         }
+        else if (isOwner && time.lacksTimeBeforeStart() && store.expiryIndex().hasTtl())
+        {
+            send(UpkeepKind.TICK, 0); // A frame that states the estimate would discard that time.
+        }
         else if (advanceTo > state.clock() && advanceTicket != sent) // After each KvAdvance, the other frames go first.
         {
             sendAdvance();
-        }
-        else if (isOwner && time.lacksTimeBeforeStart() && store.expiryIndex().hasTtl())
-        {
-            send(UpkeepKind.TICK, 0); // A KvTime frame would discard that time.
         }
         else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
         {

@@ -24,6 +24,8 @@ public final class TtlClock
 
     /** A command's timestamp counts as a jump if it is this much later than the time at which its client sent it. */
     private static final long JUMP_MIN = Hlc.of(1_000, 0);
+    /** How far timestamps are ahead of the wall clock at most after a change of owner. */
+    private static final long CEILING_MAX = Hlc.of(3_001, 0);
 
     private final ShardState state;
     private final ExpiryIndex expiryIndex;
@@ -85,9 +87,13 @@ public final class TtlClock
     {
         // A client states the highest timestamp that it has seen, which another shard may have raised.
         final long reached = sent <= state.clock ? state.ownClock() : Math.min(sent, timestamp);
-        if (isIntervalUnknown() || isNewEpoch() || timestamp - reached > JUMP_MIN)
+        if (isIntervalUnknown())
         {
-            pauseAt(isIntervalUnknown() ? state.ownClock() : reached); // The sender's time may include a jump.
+            pauseBefore(timestamp);
+        }
+        else if (!isPaused() && (isNewEpoch() || timestamp - reached > JUMP_MIN) && expiryIndex.hasTtl())
+        {
+            state.ttlPausedAt = reached - state.ttlOffset;
         }
 
         state.clockEpoch = state.epoch;
@@ -98,7 +104,7 @@ public final class TtlClock
     {
         if (isIntervalUnknown())
         {
-            pauseAt(state.ownClock());
+            pauseBefore(state.hlc);
         }
     }
 
@@ -108,11 +114,16 @@ public final class TtlClock
         return state.hasStrictTtls() && (isNewEpoch() || Hlc.isAfterJump(state.hlc));
     }
 
-    private void pauseAt(final long timestamp)
+    /**
+     * Pauses the clock at the previous frame. The time that a sender states is not used, because it may include the jump. Without
+     * TTLs that frame can be very old, and the clock must only not be ahead of the wall clock for a new absolute expiry.
+     */
+    private void pauseBefore(final long timestamp)
     {
-        if (!isPaused() && expiryIndex.hasTtl())
+        if (!isPaused())
         {
-            state.ttlPausedAt = timestamp - state.ttlOffset;
+            final long reached = expiryIndex.hasTtl() ? state.ownClock() : Math.max(state.ownClock(), timestamp - CEILING_MAX);
+            state.ttlPausedAt = reached - state.ttlOffset;
         }
     }
 

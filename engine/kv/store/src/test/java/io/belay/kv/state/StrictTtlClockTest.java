@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.UpkeepKind;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +74,24 @@ class StrictTtlClockTest
 
         assertTrue(shard.store.ttlClock().isPaused());
         assertEquals("anna", shard.get("lock"));
+    }
+
+    @Test
+    void shouldNotEndAnAbsoluteExpiryEarlyThatIsTheFirstWriteAfterAFailover()
+    {
+        upgrade();
+        shard.apply(new TestCommand().delete("lock"));
+        shard.passMs(3_600_000);
+        final long wallClock = Hlc.of(shard.nowMs(), 0);
+        final long expiry = wallClock + Hlc.of(2_000, 0);
+        shard.epoch(2);
+        shard.passMs(3_000);
+        shard.apply(new TestCommand().add(Operation.PUT_UNTIL, "quote", "1", expiry));
+        shard.apply(TestCommand.time(expiry - Hlc.of(1, 0), shard.state.clock, expiry - Hlc.of(1, 0)));
+        assertEquals("1", shard.get("quote"));
+
+        shard.apply(TestCommand.time(expiry, shard.state.clock, expiry));
+        assertNull(shard.get("quote"));
     }
 
     @Test
