@@ -142,6 +142,9 @@ final class SiteFeatures
             {
                 text.suggest("belay.files.s3.keys.file", PropertyFile.DIRECTORY_VARIABLE + "/s3-keys");
             }
+
+            text.section("How far back a rebuild can go. The backup keeps every frame and snapshot of this period.")
+                .set("belay.files.cold.keep", "1d");
         }
 
         if (hasFiles)
