@@ -16,8 +16,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.fixture.Child;
@@ -124,9 +127,9 @@ class ReleasedShardsTest
     {
         for (final String shard : shards)
         {
-            Await.until("both replicas of " + shard + " have format " + format, () -> 2 == store.shards().statistics(shard)
-                .values().stream().filter((replica) -> null != replica && format == replica.get(Statistic.FORMAT).orElse(0))
-                .count(), () -> store.shards().statistics(shard));
+            final Supplier<Set<Long>> formats = () -> store.shards().statistics(shard).values().stream().filter(Objects::nonNull)
+                .map((replica) -> replica.get(Statistic.FORMAT).orElse(0)).collect(Collectors.toSet());
+            Await.until(shard + " has format " + format, () -> Set.of(format).equals(formats.get()), formats::get);
         }
     }
 

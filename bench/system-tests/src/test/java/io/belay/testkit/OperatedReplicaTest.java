@@ -127,6 +127,22 @@ class OperatedReplicaTest
     }
 
     @Test
+    void shouldRebalanceBothMarketsAsOne()
+    {
+        cluster.startNodes();
+        start(ALPHA, Role.PRIMARY).snapshot().join();
+        final Replica standby = start(BETA, Role.STANDBY);
+        awaitHealth(0, "WELL");
+        Await.until("the output market is not counted", () -> belay("rebalance --node alpha --dry-run").out()
+            .contains("1 moved; markets owned: alpha 1, beta 1"), () -> belay("rebalance --node alpha --dry-run"));
+
+        Commands.expect(0, "hand ORDERS over to beta", belay("rebalance --node alpha"));
+        RunnerFixture.awaitRole(standby, Role.PRIMARY);
+        cluster.beta().awaitOwner(TRADES, 2);
+        cluster.alpha().awaitOwner("OTHER", 2);
+    }
+
+    @Test
     void shouldFailBackOnlyOnceTheReplicaIsReady()
     {
         cluster.with("belay.market.failover.after", "30s").startNodes();
