@@ -127,6 +127,7 @@ final class PrimaryDuties
     void onApplied(final long nowNs)
     {
         appliedNs = nowNs;
+        timeouts.onCommit();
         retry.reset();
     }
 
@@ -134,7 +135,7 @@ final class PrimaryDuties
     {
         final long nowMs = clock.timeMs();
         followedNs = state.clock.followsTimestamps() ? nowNs : followedNs;
-        timeouts.doWork(nowNs - appliedNs < heartbeatNs + 2 * RETRY_NS, nowNs);
+        timeouts.doWork(nowNs - appliedNs < heartbeatNs + 2 * RETRY_NS ? 0 : nowNs - appliedNs, nowNs);
         if (null != outputs && outputsId != state.outputsId)
         {
             outputs.close();
