@@ -553,6 +553,12 @@ final class GatewayCycle
                 "status', and that the gateway has the addresses of the replicas on other machines";
         }
 
+        if (Role.RECOVERING == otherRole)
+        {
+            return "only a replica in the role RECOVERING responds. Wait until it has applied the log, which 'belay status' " +
+                "shows, or raise the timeout. A primary on another machine needs Gateway.Context.replicas";
+        }
+
         return (null == otherRole ? "no replica responds" : "only a replica in the role " + otherRole + " responds") +
             " on this machine" + (config.replicas.isEmpty() ? "" : " or at " + String.join(", ", config.replicas)) +
             ". Check the market's name. Start a Replica beside the market's owner. If that is on another machine, set " +

@@ -216,10 +216,11 @@ final class RecordedReplay implements AutoCloseable
             final long lastOutput = state.outputs.last();
             lines.add("command " + command.sequence() + " from " + LogText.of(command.session()) + ": " +
                 LogText.of(command.buffer(), 0, command.length()));
+            final int replyIndex = lines.size(); // A gateway gets the reply before the command's messages.
             machine.onCommand(command, step);
             if (describesReplies)
             {
-                lines.add("  reply: " +
+                lines.add(replyIndex, "  reply: " +
                     (step.replyLength() > Reply.LENGTH_MAX ? "too long" : LogText.of(step.replyBuffer(), 0, step.replyLength())));
             }
 

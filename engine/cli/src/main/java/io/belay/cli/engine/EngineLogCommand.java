@@ -52,6 +52,7 @@ import java.util.function.BooleanSupplier;
         "1:the application has failed, or the frames are not available",
         "2:invalid command line",
         "4:the media driver or node is not running",
+        "6:the node does not have that market",
         "141:standard output was closed"},
     mixinStandardHelpOptions = true)
 final class EngineLogCommand implements Callable<Integer>

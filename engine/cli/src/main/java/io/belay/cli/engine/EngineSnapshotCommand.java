@@ -83,7 +83,7 @@ final class EngineSnapshotCommand implements Callable<Integer>
                 if (System.nanoTime() - startNs >= timeoutNs || Interrupts.isPending())
                 {
                     return options.fail("no snapshot was stored within " + timeout + ": check the replicas with 'belay cluster " +
-                        "status'" + (isAtPrimary ? "" : ". Without a healthy standby, use --at-primary"));
+                        "status'" + (isAtPrimary ? "" : ". If only the primary runs, use --at-primary"));
                 }
 
                 reader.await(this::onFrame, FRAMES_MAX, POLL_NS);

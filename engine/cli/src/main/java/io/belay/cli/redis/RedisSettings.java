@@ -108,6 +108,12 @@ final class RedisSettings
             return null;
         }
 
+        if (keys.store().isEmpty() && configured.size() > 1)
+        {
+            throw new ConfigException("there are several stores: specify --store " + String.join(" or ", configured) +
+                ", or set " + RedisKeys.STORE);
+        }
+
         return keys.store().isEmpty() ? DefaultStoreResolver.of(configured, configuredDriver, 0) : keys.store();
     }
 
