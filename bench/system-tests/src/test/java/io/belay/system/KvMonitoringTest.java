@@ -383,7 +383,7 @@ class KvMonitoringTest
         Files.createFile(cluster.stores().directoryOf(ALPHA, STORE));
         cluster.stores().serve(ALPHA);
         final List<String> failed =
-            Stream.concat(flagsOnly(ALPHA, 1).stream(), Stream.of(sample("newest_format", ALPHA, 4))).toList();
+            Stream.concat(flagsOnly(ALPHA, 1).stream(), Stream.of(sample("newest_format", ALPHA, 5))).toList();
         awaitScrape("only one store has failed", (text) -> text.contains("belay_kv_owner{node=\"alpha\",store=\"other\"} 1") &&
             failed.equals(samplesOf(text, ALPHA).stream().filter((line) -> line.contains(STORE)).toList()));
         assertFalse(awaitStatus(1, "^alpha +waits", "^alpha has failed").contains("format"));
