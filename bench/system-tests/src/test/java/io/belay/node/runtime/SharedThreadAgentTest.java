@@ -86,14 +86,15 @@ class SharedThreadAgentTest
     void shouldPostponeMaintenanceThatIsNotDueUntilTheThreadWouldSleep() throws Exception
     {
         isMaintenanceDueSoon = false;
-        final SharedThreadAgent thread = thread(agent("owner", 1, 0, 0, 0), agent("journal", 0, 0, 0, 0));
+        final SharedThreadAgent thread = thread(agent("owner", 1, 0, 0, 0, 0), agent("journal", 0, 0, 0, 0, 0));
         for (int i = 0; i < 3; i++)
         {
             assertEquals(1, thread.doWork());
             nowNs += TimeUnit.MILLISECONDS.toNanos(1);
         }
 
-        assertEquals(0, Collections.frequency(steps, "maintain"));
+        assertEquals(0, thread.doWork());
+        assertEquals(0, Collections.frequency(steps, "maintain"), "the thread polls once more before it sleeps");
         assertEquals(0, thread.doWork());
         assertEquals(1, Collections.frequency(steps, "maintain"));
     }

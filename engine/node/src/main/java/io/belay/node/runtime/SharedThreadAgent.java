@@ -27,6 +27,7 @@ final class SharedThreadAgent implements Agent
     private final Network network;
     private final YieldAfterWork yieldAfterWork;
     private final OwnerFallbackAgent fallback;
+    private boolean wasIdle = true;
 
     /** Moves messages between this thread and other threads and machines. */
     interface Network extends AutoCloseable
@@ -101,8 +102,12 @@ final class SharedThreadAgent implements Agent
         final boolean isMaintainedEarly = 0 == work && !yieldAfterWork.isWaiting() && network.isMaintenanceDueSoon();
         work = yieldAfterWork.afterDutyCycle(isMaintainedEarly && network.maintain() ? 1 : work);
 
-        // Otherwise the driver runs only before a sleep, because the next message often arrives while the thread yields.
-        return 0 == work && !isMaintainedEarly && network.maintain() ? 1 : work;
+        // Otherwise the driver runs only before a sleep, because the next message often arrives while the thread yields. No
+        // sleep follows the first idle cycle, after which the thread only announces that it is about to sleep.
+        work = 0 == work && wasIdle && !isMaintainedEarly && network.maintain() ? 1 : work;
+        wasIdle = 0 == work;
+
+        return work;
     }
 
     private int runOwner() throws Exception
