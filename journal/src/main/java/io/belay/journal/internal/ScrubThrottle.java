@@ -7,7 +7,7 @@ package io.belay.journal.internal;
 final class ScrubThrottle
 {
     /** The time between two reads while the journal is being written, unless the pass would then end late. */
-    private static final long BUSY_PAUSE_MS = 100;
+    private static final long BUSY_PAUSE_MS = Scrubber.LONG_IDLE_MS;
     /** The journal counts as idle after this time without an entry. */
     private static final long QUIET_MS = 1_000;
 
@@ -15,6 +15,7 @@ final class ScrubThrottle
     private long writtenMs;
     private long readMs;
     private long busyPauseMs = BUSY_PAUSE_MS;
+    private boolean isJournalBusy;
 
     ScrubThrottle(final long durableSequence)
     {
@@ -28,6 +29,12 @@ final class ScrubThrottle
         busyPauseMs = Math.min(BUSY_PAUSE_MS, remainingMs / reads / Scrubber.IDLE_MS * Scrubber.IDLE_MS);
     }
 
+    /** Returns whether the journal is being written, and the pass has time for the longest pause between two reads. */
+    boolean isSlow()
+    {
+        return BUSY_PAUSE_MS == busyPauseMs && isJournalBusy;
+    }
+
     /** Returns whether a chunk may be read now, and if so starts the next pause. */
     boolean tryRead(final long durableSequence, final long nowMs)
     {
@@ -37,7 +44,8 @@ final class ScrubThrottle
             writtenMs = nowMs;
         }
 
-        if (Math.abs(nowMs - writtenMs) < QUIET_MS && Math.abs(nowMs - readMs) < busyPauseMs)
+        isJournalBusy = Math.abs(nowMs - writtenMs) < QUIET_MS;
+        if (isJournalBusy && Math.abs(nowMs - readMs) < busyPauseMs)
         {
             return false;
         }

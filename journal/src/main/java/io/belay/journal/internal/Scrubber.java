@@ -35,6 +35,8 @@ public final class Scrubber implements Agent
     public static final String PAUSE_FILE = "scrub-paused";
     /** The shortest pause after a read of 64 KiB, which limits scrubbing to about 6 MB/s. */
     public static final long IDLE_MS = 10;
+    /** The pause between two reads while the journal is being written. Damage that readers report waits at most this long. */
+    public static final long LONG_IDLE_MS = 100;
     private static final long REFRESH_MS_MIN = 100;
     private static final long REFRESH_MS_MAX = 1_000;
     private static final long SAVE_MS = 10_000;
@@ -121,10 +123,10 @@ public final class Scrubber implements Agent
         return 0;
     }
 
-    /** Returns whether a file is being verified or repaired. If not, the thread may sleep longer. Call it on that thread. */
+    /** Returns whether a read or a repair is due soon. If not, the thread may sleep longer. Call it on that thread. */
     public boolean hasWork()
     {
-        return hasTask || !repairs.damagedCycles().isEmpty();
+        return (hasTask && !throttle.isSlow()) || !repairs.damagedCycles().isEmpty();
     }
 
     /** Returns whether {@link #PAUSE_FILE} keeps a file from being verified. Call it on the scrubber's thread. */

@@ -1,9 +1,11 @@
 package io.belay.journal.internal;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,5 +27,21 @@ class ScrubThrottleTest
             throttle.onPassProgress(remainingBytes, weekMs - nowMs);
             remainingBytes -= throttle.tryRead(nowMs, nowMs) ? DeviceReader.CHUNK_BYTES / 2 : 0;
         }
+    }
+
+    @Test
+    void shouldLetTheThreadSleepBetweenReadsOnlyDuringAppendsAndWhileThePassHasTime()
+    {
+        final ScrubThrottle throttle = new ScrubThrottle(0);
+        assertTrue(throttle.tryRead(1, 10_000));
+        assertTrue(throttle.isSlow());
+        assertTrue(throttle.tryRead(2, 10_000 + Scrubber.LONG_IDLE_MS));
+
+        throttle.onPassProgress(1L << 30, 60_000);
+        assertFalse(throttle.isSlow(), "the pass would end late");
+
+        throttle.onPassProgress(0, 60_000);
+        assertTrue(throttle.tryRead(2, 12_000));
+        assertFalse(throttle.isSlow(), "the journal is idle");
     }
 }

@@ -32,8 +32,7 @@ final class ScrubAgent implements Agent, ScrubListener
 {
     /** A short interval makes the passes continuous, and does not make them overdue. */
     private static final long PASS_MS_MIN = TimeUnit.DAYS.toMillis(7);
-    /** Without work, the thread only has to notice the damage that readers report. */
-    private static final long LONG_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long LONG_PARK_NS = TimeUnit.MILLISECONDS.toNanos(Scrubber.LONG_IDLE_MS);
 
     private final long intervalMs;
     private final Scrubber scrubber;
