@@ -269,11 +269,12 @@ public final class Replica implements AutoCloseable
 
     private void idle(final int work, final long sleepNsMax)
     {
+        final boolean hasYielded = Role.PRIMARY == cycle.role() && (work > 0 || sleepNsMax > 0) && idler.yieldsAfter(work);
         if (cycle.isBusy(work))
         {
             idler.onBusy();
         }
-        else if (sleepNsMax > 0)
+        else if (sleepNsMax > 0 && !hasYielded)
         {
             idler.idle(Math.min(sleepNsMax, cycle.sleepNs()), hasWork);
         }
@@ -836,7 +837,8 @@ public final class Replica implements AutoCloseable
          * Sets how the thread waits when it has no work, for example by spinning on a core of its own.
          *
          * @param strategy the strategy, which must not be shared with other threads. By default the thread sleeps until it is
-         *                 woken if the media driver does, and otherwise yields and then parks.
+         *                 woken if the media driver does, and otherwise yields and then parks. While commands follow each other
+         *                 within 2 ms, it yields instead of sleeping, unless the process has a CPU quota.
          * @return this context.
          */
         public Context idleStrategy(final IdleStrategy strategy)

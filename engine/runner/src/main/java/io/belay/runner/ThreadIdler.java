@@ -4,8 +4,11 @@ import io.belay.support.thread.Interrupts;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wake.YieldAfterWork;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,8 +17,12 @@ import java.util.function.BooleanSupplier;
 final class ThreadIdler implements AutoCloseable
 {
     private static final long END_TIMEOUT_MS = 20_000;
+    /** Longer than a batch of commands takes from its gateway to its replies, with a fast disk. */
+    private static final long YIELD_NS = 2_000_000;
 
     private final IdleStrategy configured;
+    /** Null if the thread never yields instead of sleeping. */
+    private final YieldAfterWork yieldAfterWork;
     private Sleeper sleeper;
     private WakeIdleStrategy strategy;
     /** The thread while it may be waiting, and otherwise null. */
@@ -25,6 +32,8 @@ final class ThreadIdler implements AutoCloseable
     ThreadIdler(final IdleStrategy configured)
     {
         this.configured = configured;
+        yieldAfterWork = null == configured && CpuLimit.allowsYielding() ?
+            new YieldAfterWork(SystemNanoClock.INSTANCE, YieldingIdleStrategy.INSTANCE::idle, YIELD_NS) : null;
     }
 
     /** Replaces and closes the sleeper. Without one, the thread parks. */
@@ -34,6 +43,23 @@ final class ThreadIdler implements AutoCloseable
         sleeper = next;
         strategy = null == next ? null :
             new WakeIdleStrategy(next, null == configured ? Backoffs.yieldLong() : configured, null == configured);
+    }
+
+    /**
+     * Yields the CPU if a duty cycle without work follows shortly after one with work, and more has lately arrived that soon.
+     * Sleeping and being woken would delay that work.
+     *
+     * @return whether the thread has yielded, and should poll again instead of sleeping.
+     */
+    boolean yieldsAfter(final int work)
+    {
+        final boolean hasYielded = null != yieldAfterWork && yieldAfterWork.afterDutyCycle(work) > work;
+        if (hasYielded)
+        {
+            onBusy();
+        }
+
+        return hasYielded;
     }
 
     /** Wakes the readers of the thread's streams, after a duty cycle with work. */

@@ -13,11 +13,13 @@ public final class YieldAfterWork
 
     private final NanoClock clock;
     private final Runnable yielding;
+    private final long waitNs;
     private final WaitBackoff backoff = new WaitBackoff();
     private boolean hasWorked;
     private boolean isWaiting;
     private long sinceNs;
     private long waitedNs;
+    private boolean hasLostTimeSlice;
 
     /**
      * Creates the policy.
@@ -26,8 +28,15 @@ public final class YieldAfterWork
      */
     public YieldAfterWork(final NanoClock clock, final Runnable yielding)
     {
+        this(clock, yielding, WAIT_NS);
+    }
+
+    /** Creates the policy for a thread whose work arrives at longer intervals, up to {@code waitNs}. */
+    public YieldAfterWork(final NanoClock clock, final Runnable yielding, final long waitNs)
+    {
         this.clock = clock;
         this.yielding = yielding;
+        this.waitNs = waitNs;
     }
 
     /**
@@ -35,10 +44,11 @@ public final class YieldAfterWork
      */
     public int afterDutyCycle(final int work)
     {
-        if (isWaiting && (work > 0 || waitedNs >= WAIT_NS))
+        if (isWaiting && (work > 0 || waitedNs >= waitNs || hasLostTimeSlice))
         {
             isWaiting = false;
-            backoff.onWaitEnded(work > 0, waitedNs);
+            // A wait that is meant to be long is late only if a single yield was.
+            backoff.onWaitEnded(work > 0, waitNs < WaitBackoff.LATE_NS || hasLostTimeSlice ? waitedNs : 0);
         }
         else if (hasWorked && 0 == work)
         {
@@ -49,8 +59,11 @@ public final class YieldAfterWork
         hasWorked = work > 0;
         if (isWaiting)
         {
+            final long beforeNs = clock.nanoTime();
             yielding.run();
-            waitedNs = clock.nanoTime() - sinceNs; // Measured here, because the work that ends the wait may include an fsync.
+            final long afterNs = clock.nanoTime(); // Measured here, because the work that ends the wait may include an fsync.
+            waitedNs = afterNs - sinceNs;
+            hasLostTimeSlice = afterNs - beforeNs >= YieldThrottle.LATE_NS;
         }
 
         return isWaiting ? 1 : work;

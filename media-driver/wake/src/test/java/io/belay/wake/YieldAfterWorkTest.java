@@ -13,7 +13,7 @@ class YieldAfterWorkTest
 
     private long nowNs;
     private long yieldNs = YIELD_NS;
-    private final YieldAfterWork awake = new YieldAfterWork(() -> nowNs, () -> nowNs += yieldNs);
+    private YieldAfterWork awake = new YieldAfterWork(() -> nowNs, () -> nowNs += yieldNs);
 
     @Test
     void shouldLetAThreadSleepThatHasHadNoWork()
@@ -66,6 +66,31 @@ class YieldAfterWorkTest
         }
 
         assertEquals(6 * yieldNs, nowNs, "though work had come after each");
+    }
+
+    @Test
+    void shouldKeepYieldingWhileWorkArrivesWithinALongWait()
+    {
+        awake = new YieldAfterWork(() -> nowNs, () -> nowNs += yieldNs, 30 * YIELD_NS);
+        for (int i = 0; i < 100; i++)
+        {
+            assertEquals(i % 21 == 0 ? 7 : 1, awake.afterDutyCycle(i % 21 == 0 ? 7 : 0));
+        }
+
+        assertEquals(30, yieldsAfterWork());
+    }
+
+    @Test
+    void shouldEndALongWaitAndSkipTheNextOnesAfterAYieldHasCostATimeSlice()
+    {
+        awake = new YieldAfterWork(() -> nowNs, () -> nowNs += yieldNs, 10_000_000);
+        yieldNs = YieldThrottle.LATE_NS;
+
+        assertEquals(1, yieldsAfterWork());
+        for (int i = 0; i < yieldNs / WaitBackoff.SKIP_NS; i++)
+        {
+            assertEquals(0, yieldsAfterWork());
+        }
     }
 
     private int yieldsAfterWork()
