@@ -28,7 +28,7 @@ public record Baseline(Path directory)
         }
 
         return Stream.of(named, named.resolve("bench/target/belay"))
-            .filter((each) -> Files.isRegularFile(each.resolve("belay.jar")) && hasClient(each.resolve("lib")))
+            .filter((each) -> Files.isRegularFile(each.resolve("belay.jar")) && hasJar(each, "belay-client-"))
             .map((each) -> new Baseline(each.toAbsolutePath().normalize()))
             .findFirst()
             .orElseThrow(() -> new LoadException("--baseline: " + named + " does not contain belay.jar and " +
@@ -59,9 +59,21 @@ public record Baseline(Path directory)
         return Files.exists(directory.resolve("lib/belay-kv-client-0.2.0.jar"));
     }
 
-    private static boolean hasClient(final Path lib)
+    /** Returns this build, or fails if it is older than replicated state machines. */
+    public Baseline requireStateMachines()
     {
-        return Stream.ofNullable(lib.toFile().list()).flatMap(Stream::of).anyMatch((jar) -> jar.startsWith("belay-client-"));
+        if (!hasJar(directory, "belay-runner-"))
+        {
+            throw new LoadException("--baseline: " + directory + " has no state machines; use version 0.3.0 or later");
+        }
+
+        return this;
+    }
+
+    private static boolean hasJar(final Path build, final String prefix)
+    {
+        return Stream.ofNullable(build.resolve("lib").toFile().list()).flatMap(Stream::of)
+            .anyMatch((jar) -> jar.startsWith(prefix));
     }
 
     /** Returns the command for its nodes and driver. */
@@ -71,7 +83,7 @@ public record Baseline(Path directory)
     }
 
     /** Returns the command that runs this build's load generator on the baseline's client library. */
-    JavaCommand client()
+    public JavaCommand client()
     {
         final JavaCommand own = JavaCommand.ofThisProcess();
 

@@ -1,6 +1,7 @@
 package io.belay.bench.engine;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -12,6 +13,7 @@ import io.belay.bench.load.CompletionListener;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadPlan;
 import io.belay.bench.load.Target;
+import io.belay.bench.process.LoadProcess;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.Until;
@@ -26,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The only sender of a {@link CounterMachine}, with the callback API. Requests are numbered from 0, so the reply to request n
  * must carry the count n + 1. Any other reply makes the poll throw a {@link LoadException}. Not thread-safe.
  */
-final class CounterClient implements AutoCloseable
+public final class CounterClient implements AutoCloseable
 {
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -44,24 +46,37 @@ final class CounterClient implements AutoCloseable
     /** Connects, and waits for a primary. */
     CounterClient(final LocalCluster cluster)
     {
-        gateway = BlockingCallTarget.guarded(
-            () -> Gateway.connect(context(cluster).replyHandler(this::onReply).answerHandler(this::onAnswer)));
+        gateway = BlockingCallTarget.guarded(() -> Gateway.connect(
+            context(cluster.directories().aeron()).replyHandler(this::onReply).answerHandler(this::onAnswer)));
         requests = BlockingCallTarget.of(cluster.processes(), Pipeline::new);
     }
 
-    private static Gateway.Context context(final LocalCluster cluster)
+    /** Connects for {@link #main}, with only the methods that the gateway of version 0.3 has. */
+    private CounterClient(final Path driverDirectory)
+    {
+        gateway = Gateway.connect(context(driverDirectory).replyHandler(this::onReply));
+        requests = null;
+    }
+
+    /** Runs a gateway as a {@link LoadProcess}. */
+    public static void main(final String[] args) throws InterruptedException
+    {
+        LoadProcess.run(args, (spec, listener) -> new CounterClient(spec.aeron()).new Pipeline(listener));
+    }
+
+    private static Gateway.Context context(final Path driverDirectory)
     {
         final Duration timeout = Duration.ofNanos(EngineSystem.TIMEOUT_NS);
 
-        return new Gateway.Context().aeronDirectoryName(cluster.directories().aeron().toString()).market(EngineSystem.MARKET)
+        return new Gateway.Context().aeronDirectoryName(driverDirectory.toString()).market(EngineSystem.MARKET)
             .connectTimeout(timeout).timeout(timeout);
     }
 
     /** Connects the gateway for {@link #callWithMessage}. The caller closes it. */
     Gateway connectPassive(final LocalCluster cluster)
     {
-        return BlockingCallTarget.guarded(() -> Gateway.connect(context(cluster).name(CounterMachine.PASSIVE_GATEWAY)
-            .messageHandler((message) -> verify(sentCount - 1, message.buffer()))));
+        return BlockingCallTarget.guarded(() -> Gateway.connect(context(cluster.directories().aeron())
+            .name(CounterMachine.PASSIVE_GATEWAY).messageHandler((message) -> verify(sentCount - 1, message.buffer()))));
     }
 
     /** Submits a request, and waits for its message at another gateway and then for its reply. */

@@ -1,9 +1,11 @@
 package io.belay.bench.engine;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 import io.belay.bench.compare.AlternatingRunner;
+import io.belay.bench.compare.Baseline;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
@@ -30,7 +32,8 @@ import picocli.CommandLine.Option;
         "allocation: bytes allocated per request on the gateway's thread and on the primary's thread.",
         "snapshot: p99 at a fixed rate while the standby takes and stores a snapshot, compared with no snapshot.",
         "failover: time from kill -9 of the primary and its node until the new primary replies, with " +
-            "belay.market.failover.after=500ms. Each round has one kill."})
+            "belay.market.failover.after=500ms. Each round has one kill.",
+        "baseline: p50 and requests per second, compared with the build in --baseline. Runs only with that option."})
 public final class EngineCommand extends PartsBenchmark
 {
     private static final int MEGABYTES_MAX = 500;
@@ -63,12 +66,23 @@ public final class EngineCommand extends PartsBenchmark
         description = "snapshot: requests per second. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
-    /** All parts but the failover share one system, in which requests and plain appends are each warmed up once. */
+    @Option(names = "--baseline", paramLabel = "DIR",
+        description = "baseline: another build of Belay, 0.3.0 or later. In a git clone, scripts/baseline builds the last " +
+            "release.")
+    private Path baseline;
+
+    @Override
+    protected boolean runsByDefault(final String part, final boolean isQuick)
+    {
+        return null != baseline || !BaselinePart.NAME.equals(part);
+    }
+
+    /** Most parts share one system, in which requests and plain appends are each warmed up once. */
     @Override
     protected double startSeconds(final List<String> parts)
     {
         return (parts.contains(FailoverPart.NAME) ? SYSTEM_START_SECONDS : 0) +
-            (parts.equals(List.of(FailoverPart.NAME)) ? 0 : SYSTEM_START_SECONDS + 2 * warmup.seconds());
+            (List.of(FailoverPart.NAME, BaselinePart.NAME).containsAll(parts) ? 0 : SYSTEM_START_SECONDS + 2 * warmup.seconds());
     }
 
     @Override
@@ -89,6 +103,12 @@ public final class EngineCommand extends PartsBenchmark
             throw new LoadException("--rate must be from 1 to " + RATE_MAX + ", but is " + rate);
         }
 
+        if (null == baseline && isNamed(BaselinePart.NAME))
+        {
+            throw new LoadException("--only baseline needs another build: add --baseline \"$(scripts/baseline)\"");
+        }
+
+        final Baseline other = null == baseline ? null : Baseline.in(baseline).requireStateMachines();
         final AlternatingRunner turns = new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), 0);
         final BelaySettings settings = system.settings("wait", 1);
         try (SharedSystem shared = new SharedSystem(found, settings, turns))
@@ -100,7 +120,8 @@ public final class EngineCommand extends PartsBenchmark
                 new SessionsPart(shared, turns),
                 new AllocationPart(shared, turns),
                 new SnapshotPart(shared, turns, megabytes, rate),
-                new FailoverPart(shared, turns, settings));
+                new FailoverPart(shared, turns, settings),
+                new BaselinePart(shared, turns, settings, other));
 
             return measureParts(found, parts, (site, unused) -> site);
         }

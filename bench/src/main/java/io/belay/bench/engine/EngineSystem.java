@@ -48,7 +48,7 @@ final class EngineSystem implements AutoCloseable
     {
         for (final String node : nodes)
         {
-            replicas.put(node, new ReplicaProcess(cluster, node));
+            replicas.put(node, new ReplicaProcess(cluster, node, cluster.java()));
         }
 
         for (final String node : nodes)

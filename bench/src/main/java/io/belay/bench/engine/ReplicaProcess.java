@@ -9,6 +9,7 @@ import java.time.Duration;
 import com.sun.management.ThreadMXBean;
 import io.belay.bench.load.LoadException;
 import io.belay.bench.process.ChildMain;
+import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.RunException;
@@ -49,11 +50,11 @@ public final class ReplicaProcess
     }
 
     /** Launches the process without waiting for it. It stops with the cluster. */
-    ReplicaProcess(final LocalCluster cluster, final String node) throws RunException, IOException
+    ReplicaProcess(final LocalCluster cluster, final String node, final JavaCommand java) throws RunException, IOException
     {
         processes = cluster.processes();
-        child = cluster.launchMain(name(node), ReplicaProcess.class, new Spec(cluster.directories().aeron().toString(), node,
-            EngineSystem.MARKET, Files.createDirectories(cluster.directories().data()).toString()));
+        child = cluster.launchMain(name(node), java, ReplicaProcess.class, new Spec(cluster.directories().aeron().toString(),
+            node, EngineSystem.MARKET, Files.createDirectories(cluster.directories().data()).toString()));
     }
 
     /** Returns the process name of a node's replica. */

@@ -297,7 +297,14 @@ public final class LocalCluster implements AutoCloseable
     /** Launches a {@link ChildMain} process as {@link RunProcesses#startWithArgument} does, under a name as any service. */
     public ChildProcess launchMain(final String name, final Class<?> main, final Object argument) throws RunException
     {
-        running.put(name, processes.startWithArgument(nextLogName(name), java.running(main, List.of()), argument));
+        return launchMain(name, java, main, argument);
+    }
+
+    /** Like the other method, with another class path or other JVM flags than the nodes have. */
+    public ChildProcess launchMain(final String name, final JavaCommand command, final Class<?> main, final Object argument)
+        throws RunException
+    {
+        running.put(name, processes.startWithArgument(nextLogName(name), command.running(main, List.of()), argument));
 
         return process(name);
     }
@@ -413,6 +420,12 @@ public final class LocalCluster implements AutoCloseable
     public List<Long> nodePids()
     {
         return nodes.stream().filter(running::containsKey).map((node) -> process(node).pid()).toList();
+    }
+
+    /** Returns the command with which the nodes are started. */
+    public JavaCommand java()
+    {
+        return java;
     }
 
     public RunDirectories directories()

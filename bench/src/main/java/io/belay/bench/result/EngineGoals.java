@@ -21,6 +21,11 @@ public final class EngineGoals
     /** Requests per second, and plain appends per second in the same rounds. */
     public static final String RATE = "rate.belay";
     public static final String RATE_PLAIN = "rate.floor";
+    /** The p50 of a request and the requests per second, each with that of the baseline in the same rounds. */
+    public static final String BASELINE_LATENCY = "baseline.latency.belay";
+    public static final String BASELINE_LATENCY_OTHER = "baseline.latency.baseline";
+    public static final String BASELINE_RATE = "baseline.rate.belay";
+    public static final String BASELINE_RATE_OTHER = "baseline.rate.baseline";
     /** The p99 of requests during a snapshot and without one, and the duration of the snapshot. */
     public static final String SNAPSHOT = "snapshot.during";
     public static final String SNAPSHOT_NONE = "snapshot.none";
@@ -57,6 +62,18 @@ public final class EngineGoals
     {
         return results.ratio(
             "requests/s, " + IN_FLIGHT + " in flight, against plain appends", atLeast(0.6, 0.9), RATE, RATE_PLAIN);
+    }
+
+    public static Goal baselineLatency(final Results results)
+    {
+        return results.ratio(
+            "request to reply, p50, against the baseline", atMost(1, 0.67), BASELINE_LATENCY, BASELINE_LATENCY_OTHER);
+    }
+
+    public static Goal baselineRate(final Results results)
+    {
+        return results.ratio(
+            "requests/s, " + IN_FLIGHT + " in flight, against the baseline", atLeast(1, 1.5), BASELINE_RATE, BASELINE_RATE_OTHER);
     }
 
     public static Goal message(final Results results)

@@ -1,6 +1,8 @@
 package io.belay.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.bench.files.FilesCommand;
+import io.belay.bench.load.LoadException;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.SpeedUps;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,16 @@ class BaselineTest
         Files.createFile(Files.createDirectory(directory.resolve("lib")).resolve(jar));
 
         assertEquals(isExpected, new Baseline(directory).isSpeedUpReference());
+    }
+
+    @Test
+    void shouldRefuseABuildWithoutStateMachinesForTheirBenchmark(@TempDir final Path directory) throws IOException
+    {
+        final Baseline baseline = new Baseline(directory);
+        assertTrue(assertThrows(LoadException.class, baseline::requireStateMachines).getMessage().contains("0.3.0 or later"));
+
+        Files.createFile(Files.createDirectory(directory.resolve("lib")).resolve("belay-runner-0.3.0.jar"));
+        assertEquals(baseline, baseline.requireStateMachines());
     }
 
     /** No process starts, because the system's directory is not empty. */

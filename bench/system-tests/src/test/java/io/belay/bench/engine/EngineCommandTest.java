@@ -44,7 +44,9 @@ final class EngineCommandTest
         "--snapshot-mb 0 | --snapshot-mb must be from 1 to 500, but is 0",
         "--snapshot-mb 501 | --snapshot-mb must be from 1 to 500, but is 501",
         "--rate 0 | --rate must be from 1 to 1000000, but is 0",
-        "--only put | choose from latency, cluster, rate, sessions, allocation, snapshot, failover"})
+        "--only put | choose from latency, cluster, rate, sessions, allocation, snapshot, failover, baseline",
+        "--only baseline | --only baseline needs another build",
+        "--baseline /nonexistent | /nonexistent does not contain belay.jar"})
     void shouldRefuseInvalidOptionsBeforeStartingAnything(final String options, final String message)
     {
         assertEquals(2, run(options), out::toString);
@@ -99,6 +101,19 @@ final class EngineCommandTest
         {
             assertEquals(List.of(), remaining.toList());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    @WholeBenchmark
+    void shouldCompareTwoBuilds() throws IOException
+    {
+        final Path json = directory.resolve("found.json");
+
+        assertEquals(0, run("--quick --only baseline --warmup 200ms --duration 400ms", "--json", json.toString(),
+            "--baseline", Path.of("../target/belay").toString()), out::toString);
+
+        assertEquals(List.of(1, 1), BenchJson.readBench(json).goals().stream().map(Goal::rounds).toList(), out::toString);
     }
 
     private int run(final String options, final String... more)
