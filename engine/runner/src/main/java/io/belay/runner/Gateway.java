@@ -308,7 +308,11 @@ public final class Gateway implements AutoCloseable
             {
                 final int count = pollOnce();
                 final long leftNs = count > 0 || timeoutNs <= 0 ? 0 : timeoutNs - (System.nanoTime() - startNs);
-                final boolean hasYielded = (count > 0 || (leftNs > 0 && cycle.inFlight() > 0)) && idler.yieldsAfter(count);
+                if (count > 0)
+                {
+                    idler.onWork();
+                }
+
                 if (leftNs <= 0 || null != cycle.failure() || Interrupts.isPending() || guard.isClosing() ||
                     hasOtherWork.getAsBoolean())
                 {
@@ -320,7 +324,7 @@ public final class Gateway implements AutoCloseable
                     return count;
                 }
 
-                if (!hasYielded)
+                if (0 == cycle.inFlight() || !idler.tryToYield())
                 {
                     idler.idle(Math.min(leftNs, 0 == cycle.inFlight() ? IDLE_SLEEP_NS : BUSY_SLEEP_NS), hasOtherWork);
                 }
@@ -662,8 +666,8 @@ public final class Gateway implements AutoCloseable
          * Sets how the thread waits when it has no work, for example by spinning on a core of its own.
          *
          * @param strategy the strategy, which must not be shared with other threads. By default the thread sleeps until it is
-         *                 woken if the media driver does, and otherwise yields and then parks. While commands follow each other
-         *                 within 2 ms, it yields instead of sleeping, unless the process has a CPU quota.
+         *                 woken if the media driver does, and otherwise yields and then parks. While replies arrive within 2 ms,
+         *                 it yields instead of sleeping, unless the process has a CPU quota.
          * @return this context.
          */
         public Context idleStrategy(final IdleStrategy strategy)

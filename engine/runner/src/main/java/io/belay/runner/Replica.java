@@ -269,12 +269,12 @@ public final class Replica implements AutoCloseable
 
     private void idle(final int work, final long sleepNsMax)
     {
-        final boolean hasYielded = Role.PRIMARY == cycle.role() && (work > 0 || sleepNsMax > 0) && idler.yieldsAfter(work);
         if (cycle.isBusy(work))
         {
+            idler.onWork();
             idler.onBusy();
         }
-        else if (sleepNsMax > 0 && !hasYielded)
+        else if (sleepNsMax > 0 && (Role.PRIMARY != cycle.role() || hasWork() || !idler.tryToYield()))
         {
             idler.idle(Math.min(sleepNsMax, cycle.sleepNs()), hasWork);
         }

@@ -1,5 +1,6 @@
 package io.belay.runner;
 
+import io.belay.support.internal.CpuQuota;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
@@ -19,6 +20,9 @@ final class ThreadIdler implements AutoCloseable
     private static final long END_TIMEOUT_MS = 20_000;
     /** Longer than a batch of commands takes from its gateway to its replies, with a fast disk. */
     private static final long YIELD_NS = 2_000_000;
+    /** Under a quota, the CPU time of a waiting thread would get all threads of the process throttled. */
+    private static final boolean MAY_YIELD =
+        Runtime.getRuntime().availableProcessors() > 1 && CpuQuota.ofThisProcess().cores().isEmpty();
 
     private final IdleStrategy configured;
     /** Null if the thread never yields instead of sleeping. */
@@ -32,7 +36,7 @@ final class ThreadIdler implements AutoCloseable
     ThreadIdler(final IdleStrategy configured)
     {
         this.configured = configured;
-        yieldAfterWork = null == configured && CpuLimit.allowsYielding() ?
+        yieldAfterWork = null == configured && MAY_YIELD ?
             new YieldAfterWork(SystemNanoClock.INSTANCE, YieldingIdleStrategy.INSTANCE::idle, YIELD_NS) : null;
     }
 
@@ -45,15 +49,24 @@ final class ThreadIdler implements AutoCloseable
             new WakeIdleStrategy(next, null == configured ? Backoffs.yieldLong() : configured, null == configured);
     }
 
+    /** Records a duty cycle with work, after which {@link #tryToYield} may yield. */
+    void onWork()
+    {
+        if (null != yieldAfterWork)
+        {
+            yieldAfterWork.afterDutyCycle(1);
+        }
+    }
+
     /**
-     * Yields the CPU if a duty cycle without work follows shortly after one with work, and more has lately arrived that soon.
-     * Sleeping and being woken would delay that work.
+     * Yields the CPU if the thread has just run out of work, and more has lately arrived soon after. Sleeping and being woken
+     * would delay that work.
      *
      * @return whether the thread has yielded, and should poll again instead of sleeping.
      */
-    boolean yieldsAfter(final int work)
+    boolean tryToYield()
     {
-        final boolean hasYielded = null != yieldAfterWork && yieldAfterWork.afterDutyCycle(work) > work;
+        final boolean hasYielded = null != yieldAfterWork && yieldAfterWork.afterDutyCycle(0) > 0;
         if (hasYielded)
         {
             onBusy();

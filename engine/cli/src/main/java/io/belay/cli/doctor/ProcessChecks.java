@@ -1,15 +1,14 @@
 package io.belay.cli.doctor;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 import io.belay.driver.Check;
 import io.belay.driver.DriverProfile;
+import io.belay.support.internal.CpuQuota;
 
 /**
  * Checks the resource limits of a running node. If no node is running, checks those of this process, which may differ from the
@@ -17,7 +16,6 @@ import io.belay.driver.DriverProfile;
  */
 final class ProcessChecks
 {
-    private static final String CGROUPS = "/sys/fs/cgroup";
     private static final String UNLIMITED = "unlimited";
     private static final long OPEN_FILES_MIN = 4096;
     private static final long SYSTEM_UID_MAX = 999;
@@ -50,16 +48,12 @@ final class ProcessChecks
     {
         final boolean isFrugal = DriverProfile.FRUGAL == profile;
         final String expected = isFrugal ? "any" : "none";
-        if (!files.exists(process + "/cgroup") || !files.exists(CGROUPS))
+        if (!files.exists(process + "/cgroup") || !files.exists(CpuQuota.CGROUPS))
         {
             return Check.unknown("processor limit", expected, "control groups cannot be read");
         }
 
-        final Optional<Double> cores = Stream.concat(
-            cgroupDirectories("0:", CGROUPS).flatMap((group) -> quotaInCores(group + "/cpu.max", group + "/cpu.max")),
-            cgroupDirectories("\\d+:(?:[^:]*,)?cpu(?:,[^:]*)?", CGROUPS + "/cpu")
-                .flatMap((group) -> quotaInCores(group + "/cpu.cfs_quota_us", group + "/cpu.cfs_period_us")))
-                .min(Double::compare);
+        final Optional<Double> cores = new CpuQuota(process, files::find).cores();
         final Check check = Check.of(
             "processor limit", cores.map((quotaInCores) -> String.format(Locale.ROOT, "%.1f cores", quotaInCores)).orElse("none"),
             expected);
@@ -69,20 +63,6 @@ final class ProcessChecks
             ": busy-polling threads exhaust the quota, and then all threads are " +
                 "throttled",
             "set belay.driver.profile=frugal, or replace the quota with dedicated cores (cpuset)");
-    }
-
-    /** Returns the directories of the process's cgroup and of all its ancestors, any of which may set a limit. */
-    private Stream<String> cgroupDirectories(final String hierarchy, final String mount)
-    {
-        return files.find(process + "/cgroup", "^" + hierarchy + ":(/.*)$").stream()
-            .flatMap((group) -> Stream.iterate(Path.of(group).normalize(), (path) -> null != path, Path::getParent))
-            .map((path) -> mount + path);
-    }
-
-    private Stream<Double> quotaInCores(final String quotaFile, final String periodFile)
-    {
-        return files.find(quotaFile, "^(\\d+)").flatMap((quota) -> files.find(periodFile, "(\\d+)$")
-            .map((period) -> Double.parseDouble(quota) / Double.parseDouble(period))).stream();
     }
 
     private Optional<String> limit(final String name)

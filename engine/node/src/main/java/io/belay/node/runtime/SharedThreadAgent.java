@@ -102,8 +102,8 @@ final class SharedThreadAgent implements Agent
         final boolean isMaintainedEarly = 0 == work && !yieldAfterWork.isWaiting() && network.isMaintenanceDueSoon();
         work = yieldAfterWork.afterDutyCycle(isMaintainedEarly && network.maintain() ? 1 : work);
 
-        // Otherwise the driver runs only before a sleep, because the next message often arrives while the thread yields. No
-        // sleep follows the first idle cycle, after which the thread only announces that it is about to sleep.
+        // Otherwise the driver runs only before a sleep, because the next message often arrives while the thread yields. After
+        // the first idle cycle, the thread only announces its sleep or parks briefly, and then polls again.
         work = 0 == work && wasIdle && !isMaintainedEarly && network.maintain() ? 1 : work;
         wasIdle = 0 == work;
 
