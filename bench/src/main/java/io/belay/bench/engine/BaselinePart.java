@@ -39,13 +39,15 @@ record BaselinePart(SharedSystem shared, AlternatingRunner turns, BelaySettings 
     private static final int START_SECONDS = 20;
 
     /** The processes of one build. */
-    private record Build(String name, LocalCluster cluster, LoadProcessHandle gateway)
+    private record Build(String name, LocalCluster cluster, List<ReplicaProcess> replicas, LoadProcessHandle gateway)
     {
-        Measurement run(final LoadPlan plan) throws RunException
+        Measurement run(final LoadPlan plan) throws RunException, IOException, InterruptedException
         {
             cluster.processes().resume();
             final Measurement result = gateway.run(plan);
-            cluster.processes().pause();
+            cluster.await(name + ": the replicas have not counted the same requests", 1, EngineSystem.TIMEOUT_NS, () ->
+                replicas.get(0).request(ReplicaProcess.Request.COUNT) == replicas.get(1).request(ReplicaProcess.Request.COUNT));
+            cluster.pause();
 
             return result;
         }
@@ -85,17 +87,20 @@ record BaselinePart(SharedSystem shared, AlternatingRunner turns, BelaySettings 
     {
         final JavaCommand java = library.pausable();
         final BelaySystem unused = new BelaySystem(cluster, settings);
-        for (final String node : LocalCluster.NODES)
+        final List<ReplicaProcess> replicas = List.of(
+            new ReplicaProcess(cluster, LocalCluster.OWNER, java), new ReplicaProcess(cluster, LocalCluster.STANDBY, java));
+        for (final ReplicaProcess replica : replicas)
         {
-            new ReplicaProcess(cluster, node, java).awaitReady();
+            replica.awaitReady();
         }
 
-        final Build build = new Build(name, cluster, new LoadProcessHandle(cluster.processes(), "gateway",
+        final LoadProcessHandle gateway = new LoadProcessHandle(cluster.processes(), "gateway",
             java.running(CounterClient.class, List.of()),
-            cluster.processes().spec(name, 1, settings.clientIdle(), AlternatingRunner.REQUEST_BYTES, Map.of())));
-        turns.warm(build::run);
+            cluster.processes().spec(name, 1, settings.clientIdle(), AlternatingRunner.REQUEST_BYTES, Map.of()));
+        turns.warm(gateway::run);
+        cluster.pause();
 
-        return build;
+        return new Build(name, cluster, replicas, gateway);
     }
 
     private void compare(final Build other, final Build own, final PartRecorder notes, final int rounds)
@@ -104,6 +109,7 @@ record BaselinePart(SharedSystem shared, AlternatingRunner turns, BelaySettings 
         final List<AlternatingRunner.Side> sides = List.of(
             latency(EngineGoals.BASELINE_LATENCY_OTHER, other), latency(EngineGoals.BASELINE_LATENCY, own),
             rate(EngineGoals.BASELINE_RATE_OTHER, other), rate(EngineGoals.BASELINE_RATE, own));
+        notes.found().describe(NAME, settings.describe(), turns.warmUp());
         final List<RunProcesses> both = List.of(other.cluster.processes(), own.cluster.processes());
         turns.settle(notes, () ->
         {
