@@ -125,14 +125,14 @@ public final class ColdTier
 
     /**
      * Creates an archive to pass to {@link BelayReader.Context#archive}. Does not block: the cold tier is first accessed when the
-     * reader needs it.
+     * reader needs it. The archive has no connection to S3 while the reader is not reading from it, and need not be closed.
      *
      * @return a new archive for use by a single reader.
      */
     public Archive archive()
     {
         JdkAccess.requireBuffers();
-        return new ColdArchive(open());
+        return new ColdArchive(this::open);
     }
 
     /**

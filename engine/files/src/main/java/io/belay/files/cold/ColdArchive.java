@@ -2,31 +2,79 @@ package io.belay.files.cold;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.belay.fanout.Archive;
 import io.belay.fanout.ReadPosition;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 
 /** Serves entries from a cold tier to a reader whose node has already deleted them. */
 public final class ColdArchive implements Archive
 {
-    private final SegmentStore store;
+    /** Exactly one of these two is null. */
+    private final SegmentStore sharedStore;
+    private final Supplier<SegmentStore> stores;
+
+    /** A cursor with a client of its own. An archive has no close method, so it holds no client itself. */
+    private record Cursor(Entries entries, SegmentStore store) implements Entries
+    {
+        @Override
+        public DirectBuffer next() throws IOException
+        {
+            return entries.next();
+        }
+
+        @Override
+        public void close()
+        {
+            CloseHelper.closeAll(entries, store);
+        }
+    }
 
     /**
      * Creates an archive.
      *
-     * @param store an object store used by this archive's reader only.
+     * @param store an object store used by this archive's reader only. The caller closes it.
      */
     public ColdArchive(final SegmentStore store)
     {
-        this.store = store;
+        sharedStore = store;
+        stores = null;
+    }
+
+    /** Creates an archive that opens a client of the object store for each cursor, and closes it with the cursor. */
+    public ColdArchive(final Supplier<SegmentStore> stores)
+    {
+        sharedStore = null;
+        this.stores = stores;
     }
 
     /** Opens the entries from a position onward. A request to read from the beginning starts after the last gap. */
     @Override
     public Entries open(final String market, final ReadPosition from) throws IOException
+    {
+        if (null != sharedStore)
+        {
+            return open(sharedStore, market, from);
+        }
+
+        final SegmentStore store = stores.get();
+        try
+        {
+            return new Cursor(open(store, market, from), store);
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            CloseHelper.quietClose(store);
+            throw ex;
+        }
+    }
+
+    private static Entries open(final SegmentStore store, final String market, final ReadPosition from) throws IOException
     {
         final ColdHistory history = new ColdHistory(store, ObjectName.list(store, MarketId.of(market), 0));
         final boolean isFromBeginning = 0 == from.position() && 0 == from.txid() && !ReadPosition.before(1).equals(from);

@@ -3,22 +3,52 @@ package io.belay.files.cold;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.belay.fanout.Archive;
 import io.belay.fanout.ReadPosition;
+import io.belay.files.store.SegmentStore;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ColdArchiveTest extends ColdRig
 {
     private final MarketHistoryFixture node = MarketHistoryFixture.of(40);
+    private int openClientCount;
+
+    /** Returns a view of the store whose closing is counted. */
+    private SegmentStore newClient()
+    {
+        openClientCount++;
+
+        return (SegmentStore)Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{SegmentStore.class},
+            (proxy, method, arguments) ->
+            {
+                try
+                {
+                    return "close".equals(method.getName()) ? --openClientCount : method.invoke(store, arguments);
+                }
+                catch (final InvocationTargetException ex)
+                {
+                    throw ex.getCause();
+                }
+            });
+    }
+
+    @AfterEach
+    void checkThatEachClientIsClosed()
+    {
+        assertEquals(0, openClientCount);
+    }
 
     private List<DirectBuffer> read(final ReadPosition from) throws IOException
     {
         final List<DirectBuffer> read = new ArrayList<>();
-        try (Archive.Entries entries = new ColdArchive(store).open(MarketHistoryFixture.MARKET, from))
+        try (Archive.Entries entries = new ColdArchive(this::newClient).open(MarketHistoryFixture.MARKET, from))
         {
             for (DirectBuffer entry = entries.next(); null != entry; entry = entries.next())
             {
