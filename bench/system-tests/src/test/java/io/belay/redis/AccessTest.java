@@ -15,6 +15,7 @@ import io.belay.support.internal.log.Loggers;
 import io.belay.transport.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -262,6 +263,45 @@ class AccessTest
         final RespClient later = gateways.connect(gateway);
         later.expectError("GET a", "NOAUTH");
         assertEquals("+OK", later.pipeline("AUTH risk another-secret-of-risk", "SET a 1").toString());
+
+        replace(users, "# risk read-write another-secret-of-risk\n");
+        later.expectClose();
+        gateways.connect(gateway).expect("AUTH risk another-secret-of-risk", WRONG_PASSWORD);
+        gateways.connect(gateway).expectError("GET a", "NOAUTH");
+        Await.until("the warning is logged", () -> log.toString().contains("nobody can log in"), () -> log);
+    }
+
+    @Test
+    void shouldEndTheTlsSessionOfAStalledClient() throws IOException
+    {
+        final RedisGateway gateway =
+            gateways.start(config().tls(elliptic.certificate(), elliptic.key()).stallTimeout(Duration.ofSeconds(2)));
+        final Socket socket = gateways.socket(gateway);
+        final RespClient client = RespClient.of(
+            elliptic.clientContext().getSocketFactory().createSocket(socket, Programs.host(gateway), socket.getPort(), true));
+        client.expect("PING", "+PONG");
+
+        client.write("*2\r\n");
+
+        // Java's client accepts an end without close_notify, so this looks for the record itself.
+        assertTrue(socket.getInputStream().readAllBytes().length > 0);
+        Gateways.await(gateway, RedisStatistic.STALLED_CONNECTIONS, 1);
+    }
+
+    @Test
+    void shouldKeepAValidCertificateInsteadOfAnExpiredOne() throws IOException, InterruptedException, GeneralSecurityException
+    {
+        final TestCertificate expired = TestCertificate.create(directory, "EC", 100);
+        final Path both = replace(
+            directory.resolve("both.pem"), Files.readString(elliptic.certificate()) + Files.readString(elliptic.key()));
+        final RedisGateway gateway = gateways.start(config().tls(both, both));
+
+        replace(both, Files.readString(expired.certificate()) + Files.readString(expired.key()));
+
+        Await.until("the warning is logged", () -> log.toString().contains("has expired"), () -> log);
+        connectWithTls(gateway, elliptic, "TLSv1.3").expect("PING", "+PONG");
+        Await.until("the expiry is exported", () -> 88 == TimeUnit.SECONDS.toDays(
+            gateway.get(RedisStatistic.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS) - System.currentTimeMillis() / 1000 - 7200));
     }
 
     @Test

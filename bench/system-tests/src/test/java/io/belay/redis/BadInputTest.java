@@ -134,6 +134,27 @@ class BadInputTest
     }
 
     @Test
+    void shouldRunTheCompleteRequestsOfAClientThatLeavesWithoutReading() throws IOException
+    {
+        for (final boolean isReset : List.of(false, true))
+        {
+            final String key = "job/" + isReset;
+            final Socket socket = gateways.socket(gateway);
+            final RespClient hasty = RespClient.of(socket);
+            hasty.expect("PING", "+PONG");
+            hasty.send("SELECT 0", "SETNX " + key + " a", "MGET a b", "APPEND " + key + " b", "MGET a b",
+                "XREAD BLOCK 0 STREAMS empty $", "EXPIRE " + key + " 600");
+            socket.setSoLinger(isReset, 0);
+            socket.close();
+
+            Await.until("the key has a TTL", () -> client.run("TTL " + key).number() > 0);
+            client.expect("GET " + key, "$ab");
+        }
+
+        Gateways.await(gateway, CONNECTIONS, 1);
+    }
+
+    @Test
     void shouldCloseAConnectionThatSpeaksHttp()
     {
         written("POST / HTTP/1.1\r\n\r\nSET a 1\r\n").expectClose();
@@ -210,9 +231,9 @@ class BadInputTest
         client.write("SET b 1\r\n".repeat(MIB) + "\r\n");
         client.expect("DBSIZE", ":0");
 
-        client.write("*131073\r\n");
+        client.write("*131073\r\n$4\r\nPING\r\n");
         assertError(client.read(), "ERR");
-        client.write("$4\r\nPING\r\n".repeat(131_073));
+        client.write("$4\r\nPING\r\n".repeat(131_072));
         client.expect("DBSIZE", ":0");
 
         client.send("MULTI", "SET b 1", "MSET" + (" a " + "v".repeat(MIB / 2)).repeat(5), "EXEC", "DBSIZE");

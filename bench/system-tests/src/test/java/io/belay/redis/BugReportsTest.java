@@ -344,6 +344,21 @@ class BugReportsTest
             info);
     }
 
+    // https://github.com/oliver006/redis_exporter/issues/326
+    // https://github.com/oliver006/redis_exporter/issues/650
+    @Test
+    void shouldReportTheKeysOfAllShardsInTheFormThatMonitoringToolsParse()
+    {
+        client.expect("MSET " + IntStream.range(0, 3000).mapToObj((i) -> "amx".charAt(i % 3) + (i + " " + "v".repeat(40)))
+            .collect(Collectors.joining(" ")), "+OK");
+
+        // The number includes the expired keys of other tests.
+        Await.until("INFO has the keys", () -> client.run("INFO keyspace").text()
+            .matches("# Keyspace\r\ndb0:keys=3\\d{3},expires=0,avg_ttl=0\r\n"), () -> client.run("INFO keyspace"));
+        final String memory = client.run("INFO memory").text();
+        assertTrue(Long.parseLong(memory.replaceFirst("(?s).*\nused_memory:(\\d+).*", "$1")) > 100_000, memory);
+    }
+
     // https://github.com/dragonflydb/dragonfly/issues/8056
     @Test
     void shouldReplyWithAMapWhenABlockedReadIsWokenInResp3()

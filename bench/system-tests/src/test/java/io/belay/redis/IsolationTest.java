@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -62,9 +63,16 @@ class IsolationTest
     {
         final RespClient client = gateways.connect(gateways.emptied(PLAIN));
 
-        client.expectError("WATCH a " + "k".repeat(501), "ERR", "500 bytes");
-        assertEquals("*nil", exec(client, 1, "SET a 1").toString());
-        client.expect("EXISTS a", ":0");
+        for (final String keys :
+            List.of("k".repeat(501), ("k".repeat(400) + " ").repeat(5_500) + "k", "k ".repeat(131_072) + "k"))
+        {
+            client.expectError("watch a " + keys, "ERR");
+            assertEquals("*nil", exec(client, 1, "SET a 1").toString());
+            client.expect("EXISTS a", ":0");
+        }
+
+        client.expectError("SET a " + "v".repeat(3 << 20), "ERR", "too large");
+        assertEquals("*[+OK]", exec(client, 1, "SET a 1").toString());
     }
 
     @Test

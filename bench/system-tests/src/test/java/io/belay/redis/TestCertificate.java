@@ -19,10 +19,18 @@ record TestCertificate(Path certificate, Path key, SSLContext clientContext)
     static TestCertificate create(final Path directory, final String algorithm)
         throws IOException, InterruptedException, GeneralSecurityException
     {
+        return create(directory, algorithm, 1);
+    }
+
+    /** The certificate is valid for 90 days. */
+    static TestCertificate create(final Path directory, final String algorithm, final int ageDays)
+        throws IOException, InterruptedException, GeneralSecurityException
+    {
         final Path file = directory.resolve(algorithm + ".p12");
         Programs.run(directory, List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
             "-J-XX:TieredStopAtLevel=1", "-J-Dkeystore.pkcs12.keyPbeIterationCount=1", "-J-Dkeystore.pkcs12.macIterationCount=1",
             "-J-Dkeystore.pkcs12.certPbeIterationCount=1", "-genkeypair", "-keyalg", algorithm, "-alias", "gateway",
+            "-startdate", "-" + ageDays + "d", "-validity", "90",
             "-dname", "CN=" + algorithm, "-keystore", file.toString(), "-storepass", PASSWORD), "");
         final KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
         final TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -38,6 +38,7 @@ public final class RedisConfig
     Path keyFile;
     boolean isNetworkTrusted;
     boolean isFlushAllowed;
+    boolean isOrderPerMarket;
     int connectionsMax = CONNECTIONS;
     long memoryBytes = MEMORY_BYTES;
     Duration timeout = Duration.ofSeconds(TIMEOUT_SECONDS);
@@ -129,6 +130,13 @@ public final class RedisConfig
     public RedisConfig allowFlush(final boolean value)
     {
         isFlushAllowed = value;
+        return this;
+    }
+
+    /** Lets a connection's pipelined writes to different markets or shards overlap, and so take effect in any order. */
+    public RedisConfig orderPerMarket(final boolean value)
+    {
+        isOrderPerMarket = value;
         return this;
     }
 

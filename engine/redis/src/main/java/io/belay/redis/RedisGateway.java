@@ -2,6 +2,7 @@ package io.belay.redis;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.belay.redis.access.PemFiles;
+import io.belay.redis.access.ServerCertificate;
 import io.belay.redis.access.Users;
 import io.belay.redis.access.WatchedFiles;
 import io.belay.redis.command.GatewayRuntime;
@@ -17,12 +18,14 @@ import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.agrona.CloseHelper;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -58,7 +61,7 @@ public final class RedisGateway implements AutoCloseable
     {
         check(config);
         final ServerSettings settings = new ServerSettings(users(config), tls(config), connectionsMax(config), config.memoryBytes,
-            config.stallTimeout.toNanos(), config.isFlushAllowed, config.version);
+            config.stallTimeout.toNanos(), config.isFlushAllowed, config.isOrderPerMarket, config.version);
         final ServerSocketChannel listener = config.address.getAddress() instanceof Inet4Address ?
             ServerSocketChannel.open(StandardProtocolFamily.INET) : ServerSocketChannel.open();
         final GatewayRuntime runtime = new GatewayRuntime(config.timeout.toNanos(), config.log);
@@ -108,14 +111,15 @@ public final class RedisGateway implements AutoCloseable
 
     private static WatchedFiles<Users> users(final RedisConfig config)
     {
-        return null == config.passwordFile ? null :
-            new WatchedFiles<>(List.of(config.passwordFile), (contents) -> new Users(config.passwordFile, contents.get(0)));
+        return null == config.passwordFile ? null : new WatchedFiles<>(List.of(config.passwordFile),
+            (contents, previous) -> new Users(config.passwordFile, contents.get(0), null != previous));
     }
 
-    private static WatchedFiles<SSLContext> tls(final RedisConfig config)
+    private static WatchedFiles<ServerCertificate> tls(final RedisConfig config)
     {
         return null == config.certificateFile ? null : new WatchedFiles<>(List.of(config.certificateFile, config.keyFile),
-            (contents) -> PemFiles.context(config.certificateFile, contents.get(0), config.keyFile, contents.get(1)));
+            (contents, previous) -> PemFiles.parse(config.certificateFile, contents.get(0), config.keyFile, contents.get(1))
+                .replacing(previous, Instant.now()));
     }
 
     private static int connectionsMax(final RedisConfig config)
@@ -135,9 +139,22 @@ public final class RedisGateway implements AutoCloseable
     private static void reloadFiles(final ServerSettings settings, final GatewayRuntime runtime)
     {
         final List<WatchedFiles<?>> files = Stream.of(settings.users(), settings.tls()).filter(Objects::nonNull).toList();
+        List<String> logged = List.of();
         while (!files.isEmpty() && runtime.isRunning())
         {
             files.forEach((each) -> each.reload(runtime.logger()));
+            final List<String> warnings =
+                new ArrayList<>(null == settings.users() ? List.of() : settings.users().get().warnings());
+            if (null != settings.tls())
+            {
+                final ServerCertificate certificate = settings.tls().get();
+                runtime.set(RedisStatistic.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, certificate.notAfter().getEpochSecond());
+                Stream.ofNullable(certificate.problem(Instant.now())).forEach(warnings::add);
+            }
+
+            warnings.stream().filter(Predicate.not(logged::contains))
+                .forEach((warning) -> runtime.logger().log(WARNING, "WARNING " + warning));
+            logged = warnings;
             LockSupport.parkNanos(RELOAD_NS);
         }
     }

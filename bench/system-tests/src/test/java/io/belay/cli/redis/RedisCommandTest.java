@@ -90,6 +90,7 @@ class RedisCommandTest
         "--password-file no-such-file | no-such-file",
         "--max-connections 0 | (--max-connections) is not between",
         "--max-memory 1000g | JAVA_OPTS=-Xmx3001g",
+        "-Dbelay.redis.pipeline.order=none | is not one of connection, market",
         "--timeout 5 | is not a number with a unit",
         "-Dbelay.redis.pasword.file=users | did you mean 'belay.redis.password.file'"})
     void shouldRefuseInvalidSettings(final String options, final String message)

@@ -30,6 +30,12 @@ public final class DefaultStoreResolver
      */
     public static String of(final List<String> configured, final String driverDirectory, final long waitNs)
     {
+        return of(configured, driverDirectory, waitNs, null);
+    }
+
+    /** @param setting a key that also selects the store, which the error for several stores names; or null. */
+    public static String of(final List<String> configured, final String driverDirectory, final long waitNs, final String setting)
+    {
         final Path driver = Path.of(DriverNodes.driverDirectory(driverDirectory));
         final long startNs = System.nanoTime();
         List<String> names = configured.isEmpty() ? servedAt(driver) : configured;
@@ -48,7 +54,8 @@ public final class DefaultStoreResolver
 
         if (names.size() > 1)
         {
-            throw new ConfigException("there are several stores: specify --store " + String.join(" or ", names));
+            throw new ConfigException("there are several stores: specify --store " + String.join(" or ", names) +
+                (null == setting ? "" : ", or set " + setting));
         }
 
         return names.get(0);

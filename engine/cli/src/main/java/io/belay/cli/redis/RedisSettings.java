@@ -108,13 +108,7 @@ final class RedisSettings
             return null;
         }
 
-        if (keys.store().isEmpty() && configured.size() > 1)
-        {
-            throw new ConfigException("there are several stores: specify --store " + String.join(" or ", configured) +
-                ", or set " + RedisKeys.STORE);
-        }
-
-        return keys.store().isEmpty() ? DefaultStoreResolver.of(configured, configuredDriver, 0) : keys.store();
+        return keys.store().isEmpty() ? DefaultStoreResolver.of(configured, configuredDriver, 0, RedisKeys.STORE) : keys.store();
     }
 
     private boolean hasMarkets()
@@ -226,6 +220,7 @@ final class RedisSettings
             .tls(keys.certificateFile(), keys.keyFile())
             .trustedNetwork(keys.isNetworkTrusted())
             .allowFlush(keys.isFlushAllowed())
+            .orderPerMarket(RedisKeys.PipelineOrder.MARKET == keys.pipelineOrder())
             .connectionsMax(keys.connectionsMax())
             .memoryBytes(memoryBytes)
             .timeout(keys.timeout())

@@ -31,6 +31,7 @@ import io.belay.wire.MarketId;
  * @param connectionsMax   the limit of connections.
  * @param memoryBytes      the limit of the memory for requests and replies.
  * @param timeout          how long a command waits for a store or a market.
+ * @param pipelineOrder    which commands of a connection take effect in order.
  */
 public record RedisKeys(
     InetSocketAddress listen,
@@ -46,7 +47,8 @@ public record RedisKeys(
     boolean isFlushAllowed,
     int connectionsMax,
     long memoryBytes,
-    Duration timeout)
+    Duration timeout,
+    PipelineOrder pipelineOrder)
 {
     public static final String PREFIX = "belay.redis.";
     public static final String LISTEN = PREFIX + "listen";
@@ -63,9 +65,20 @@ public record RedisKeys(
     public static final String CONNECTIONS = PREFIX + "max.connections";
     public static final String MEMORY = PREFIX + "max.memory";
     public static final String TIMEOUT = PREFIX + "timeout";
+    public static final String PIPELINE_ORDER = PREFIX + "pipeline.order";
 
     private static final String LOOPBACK = "127.0.0.1";
     private static final long MEMORY_MIN = 16L << 20;
+
+    /** Which commands of a connection take effect in the order in which they were sent. */
+    public enum PipelineOrder
+    {
+        /** All of them. */
+        CONNECTION,
+
+        /** Those for the same market or shard. */
+        MARKET
+    }
 
     /** Reads and validates the settings, without opening any file or connection that they name. */
     public static RedisKeys from(final Settings settings)
@@ -85,7 +98,8 @@ public record RedisKeys(
             settings.flag(ALLOW_FLUSH, false),
             settings.count(CONNECTIONS, "16384", 1, 1_000_000),
             settings.sizeBytes(MEMORY, "256m", MEMORY_MIN, Long.MAX_VALUE),
-            Duration.ofNanos(settings.durationNs(TIMEOUT, "30s", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.HOURS.toNanos(1))));
+            Duration.ofNanos(settings.durationNs(TIMEOUT, "30s", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.HOURS.toNanos(1))),
+            settings.choice(PIPELINE_ORDER, PipelineOrder.class, PipelineOrder.CONNECTION));
         if (settings.has(TLS_CERTIFICATE) != settings.has(TLS_KEY))
         {
             final String given = settings.has(TLS_KEY) ? TLS_KEY : TLS_CERTIFICATE;

@@ -13,6 +13,7 @@ import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -37,11 +38,12 @@ public final class PemFiles
     }
 
     /**
-     * Returns the context. The key may have the form PKCS #8, PKCS #1 (RSA) or SEC 1 (EC), and must not be encrypted.
+     * Parses the files. The key may have the form PKCS #8, PKCS #1 (RSA) or SEC 1 (EC), and must not be encrypted.
      *
      * @throws IllegalArgumentException if a file is invalid, or the key does not belong to the first certificate.
      */
-    public static SSLContext context(final Path certificateFile, final byte[] certificates, final Path keyFile, final byte[] key)
+    public static ServerCertificate parse(
+        final Path certificateFile, final byte[] certificates, final Path keyFile, final byte[] key)
     {
         final Certificate[] chain = chain(certificateFile, certificates);
         try
@@ -60,7 +62,10 @@ public final class PemFiles
             keyManagers.init(keyStore, noPassword);
             final SSLContext context = SSLContext.getInstance("TLS");
             context.init(keyManagers.getKeyManagers(), null, null);
-            return context;
+
+            // Only the first certificate counts, because a chain may include expired ones that clients do not need.
+            final X509Certificate own = (X509Certificate)chain[0];
+            return new ServerCertificate(certificateFile, context, own.getNotBefore().toInstant(), own.getNotAfter().toInstant());
         }
         catch (final InvalidKeySpecException ex)
         {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The content of a password file. A user may have several lines, so that a password can be replaced gradually. Immutable. */
@@ -19,16 +20,20 @@ public final class Users
 {
     private static final String HASH_PREFIX = "sha256:";
     private static final Pattern NAME = Pattern.compile("[!-~]{1,64}");
-    private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+    private static final Pattern HASH =
+        Pattern.compile(HASH_PREFIX + "([0-9a-f]{64})(?:[\\s\\p{Z}]+#.*)?", Pattern.CASE_INSENSITIVE);
+    private static final Pattern COMMENT = Pattern.compile("[\\s\\p{Z}]#");
 
     private final Map<String, List<User>> linesByName = new HashMap<>();
+    private final List<String> warnings = new ArrayList<>();
 
     /**
      * Parses a password file.
      *
+     * @param mayBeEmpty whether a file without users is valid. It admits nobody.
      * @throws IllegalArgumentException if it is invalid. The message never quotes the file, which holds secrets.
      */
-    public Users(final Path file, final byte[] content)
+    public Users(final Path file, final byte[] content, final boolean mayBeEmpty)
     {
         final List<String> lines = WatchedFiles.text(content).lines().map(InputText::stripped).toList();
         for (int i = 0; i < lines.size(); i++)
@@ -42,11 +47,17 @@ public final class Users
 
         if (linesByName.isEmpty())
         {
-            throw new IllegalArgumentException(file + " has no users: add a line such as 'default read-write PASSWORD'");
+            final String remedy = ": add a line such as 'default read-write PASSWORD'";
+            if (!mayBeEmpty)
+            {
+                throw new IllegalArgumentException(file + " has no users" + remedy);
+            }
+
+            warnings.add(file + " has no users, so nobody can log in" + remedy);
         }
     }
 
-    private static User parse(final String line, final String where)
+    private User parse(final String line, final String where)
     {
         final String[] fields = line.split("[\\s\\p{Z}]+", 3);
         if (fields.length < 3 || !Set.of("read-only", "read-write").contains(fields[1]))
@@ -64,14 +75,39 @@ public final class Users
             throw new IllegalArgumentException(where + "the password is not valid UTF-8: save the file in that encoding");
         }
 
-        final String hash = fields[2].startsWith(HASH_PREFIX) ?
-            fields[2].substring(HASH_PREFIX.length()).toLowerCase(Locale.ROOT) : User.hash(fields[2].getBytes(UTF_8));
-        if (!HASH.matcher(hash).matches())
+        return new User(fields[0], "read-write".equals(fields[1]), hashOf(fields[2], where));
+    }
+
+    private String hashOf(final String password, final String where)
+    {
+        final Matcher hash = HASH.matcher(password);
+        if (hash.matches())
+        {
+            return hash.group(1).toLowerCase(Locale.ROOT);
+        }
+
+        if (password.startsWith(HASH_PREFIX))
         {
             throw new IllegalArgumentException(where + HASH_PREFIX + " must be followed by exactly 64 hexadecimal digits");
         }
 
-        return new User(fields[0], "read-write".equals(fields[1]), hash);
+        if (password.toLowerCase(Locale.ROOT).startsWith(HASH_PREFIX))
+        {
+            warnings.add(where + "the password is taken literally, because a hash has exactly 64 hexadecimal digits");
+        }
+        else if (COMMENT.matcher(password).find())
+        {
+            warnings.add(where + "the text from '#' on is part of the password: put a comment on a line of its own, or give " +
+                "the password as " + HASH_PREFIX + "HASH");
+        }
+
+        return User.hash(password.getBytes(UTF_8));
+    }
+
+    /** Returns what is valid but probably unintended. No warning quotes the file. */
+    public List<String> warnings()
+    {
+        return List.copyOf(warnings);
     }
 
     public boolean hasName(final String name)

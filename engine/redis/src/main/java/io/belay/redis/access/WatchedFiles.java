@@ -14,7 +14,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -23,18 +23,23 @@ public final class WatchedFiles<T> implements Supplier<T>
 {
     private static final int BYTES_MAX = 4 << 20;
 
+    /** A file is empty for a moment while it is being rewritten, so an empty one counts only after this many reloads. */
+    private static final int EMPTY_RELOADS = 3;
+
     private final List<Path> files;
-    private final Function<List<byte[]>, T> parser;
+    private final BiFunction<List<byte[]>, T, T> parser;
     private List<byte[]> contents;
     private String lastProblem = "";
+    private int emptyCount;
     private volatile T value;
 
     /**
      * Reads the files. The last of them holds a secret, so not everybody may be able to read it.
      *
+     * @param parser receives the contents and the value in use, which is null at first.
      * @throws IllegalArgumentException if a file cannot be read or parsed.
      */
-    public WatchedFiles(final List<Path> files, final Function<List<byte[]>, T> parser)
+    public WatchedFiles(final List<Path> files, final BiFunction<List<byte[]>, T, T> parser)
     {
         this.files = files;
         this.parser = parser;
@@ -45,7 +50,7 @@ public final class WatchedFiles<T> implements Supplier<T>
     /** Checks the access only afterwards, because files in the wrong order would otherwise be reported as too public. */
     private T parse(final List<byte[]> current)
     {
-        final T parsed = parser.apply(current);
+        final T parsed = parser.apply(current, value);
         final Path secret = files.get(files.size() - 1);
         try
         {
@@ -75,7 +80,8 @@ public final class WatchedFiles<T> implements Supplier<T>
         try
         {
             final List<byte[]> current = readAll();
-            if (!Arrays.deepEquals(current.toArray(), contents.toArray()))
+            emptyCount = current.stream().anyMatch((content) -> 0 == content.length) ? emptyCount + 1 : 0;
+            if ((0 == emptyCount || emptyCount > EMPTY_RELOADS) && !Arrays.deepEquals(current.toArray(), contents.toArray()))
             {
                 value = parse(current);
                 contents = current;

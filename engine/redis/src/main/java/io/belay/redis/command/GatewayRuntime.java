@@ -87,6 +87,11 @@ public final class GatewayRuntime implements AutoCloseable
         }
     }
 
+    public void set(final RedisStatistic gauge, final long value)
+    {
+        statistics.set(indexOf(gauge), value);
+    }
+
     public void addUndeliveredBytes(final long bytes)
     {
         undeliveredBytes.addAndGet(bytes);

@@ -11,13 +11,15 @@ public final class Job
     private final long deadlineNs;
     private byte[] reply;
     private String unknownOutcome;
+    private boolean hasFailedTemporarily;
 
-    public Job(final Requester requester, final boolean isResp3, final GatewayRuntime runtime)
+    /** @param sinceNs the time from which the timeout counts. */
+    public Job(final Requester requester, final boolean isResp3, final GatewayRuntime runtime, final long sinceNs)
     {
         this.requester = requester;
         this.isResp3 = isResp3;
         this.runtime = runtime;
-        deadlineNs = System.nanoTime() + runtime.timeoutNs();
+        deadlineNs = sinceNs + runtime.timeoutNs();
     }
 
     public Requester requester()
@@ -54,7 +56,13 @@ public final class Job
             runtime.warn("a command has failed with TRYAGAIN", reason);
         }
 
+        hasFailedTemporarily = true;
         complete(Reply.error("TRYAGAIN " + reason));
+    }
+
+    public boolean hasFailedTemporarily()
+    {
+        return hasFailedTemporarily;
     }
 
     /** Completes a write that may have taken effect. No reply can say that, so the connection is closed instead. */

@@ -8,6 +8,8 @@ public enum RedisStatistic
     BLOCKED_CONNECTIONS(false, "Connections that wait in XREAD for a frame."),
     MEMORY_BYTES(false, "Memory that requests and replies use."),
     MEMORY_MAX_BYTES(false, "The limit of the memory for requests and replies."),
+    UNREACHABLE_SHARDS(false, "Shards of the store at whose owner the gateway reaches no ready replica; 1 until it knows them."),
+    CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(false, "The Unix time at which the TLS certificate in use expires, or 0 without TLS."),
     ACCEPTED_CONNECTIONS(true, "Connections that were accepted."),
     REJECTED_CONNECTIONS(true, "Connections that were rejected at the limit of connections."),
     EVICTED_CONNECTIONS(true, "Connections that were closed at the limit of memory."),

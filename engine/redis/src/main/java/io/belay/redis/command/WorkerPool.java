@@ -42,10 +42,17 @@ public final class WorkerPool<R extends WorkerPool.Resource>
     }
 
     /** Queues a task. Tasks start in the order of their submission. */
-    public synchronized void execute(final Consumer<R> task)
+    public void execute(final Consumer<R> task)
+    {
+        execute(task, threadsMax);
+    }
+
+    /** Like the other method, but starts no thread if there are already as many as the caller needs. */
+    public synchronized void execute(final Consumer<R> task, final int neededThreads)
     {
         tasks.add(task);
-        if (unfinishedCount.incrementAndGet() > threadCount && threadCount < threadsMax && runtime.isRunning())
+        if (unfinishedCount.incrementAndGet() > threadCount && threadCount < Math.min(neededThreads, threadsMax) &&
+            runtime.isRunning())
         {
             runtime.start(name + '-' + ++threadCount, this::work);
         }

@@ -44,6 +44,7 @@ public final class Keyspace
     private final List<Add> adds = new ArrayList<>();
     private boolean needsSource;
     private boolean usesRanges;
+    private Range scannedRange;
     private boolean isFlushed;
     private long usedBytes;
     private Answer answer;
@@ -132,6 +133,12 @@ public final class Keyspace
     public boolean usesRanges()
     {
         return usesRanges;
+    }
+
+    /** Returns the range of the operation's last scan, or all keys if it has none. */
+    public Range scannedRange()
+    {
+        return null == scannedRange ? Range.all() : scannedRange;
     }
 
     /** Returns whether the operation deletes all keys. */
@@ -358,6 +365,7 @@ public final class Keyspace
     byte[] scan(final Range range, final long count, final Consumer<byte[]> handler)
     {
         usesRanges = true;
+        scannedRange = range;
         needsSource |= null == stored.source();
         if (!isComplete())
         {

@@ -1,7 +1,10 @@
 package io.belay.redis.resp;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Parses the requests of one connection from input that arrives in arbitrary pieces. A request is an array of bulk strings or an
@@ -43,6 +46,7 @@ public final class RequestParser
     private int receivedLength;
     private long requestBytes;
     private long allocatedBytes;
+    private String skippedName = "";
 
     private enum State
     {
@@ -53,7 +57,8 @@ public final class RequestParser
      * Consumes input up to the end of the next request.
      *
      * @return the arguments, beginning with the name of the command, or null if the input has ended first. A request that exceeds
-     *         a limit is returned without arguments as soon as that is known, and the rest of it is skipped.
+     *         a limit is returned without arguments as soon as that and its {@linkplain #skippedName name} are known, and the
+     *         rest of it is skipped.
      */
     public byte[][] parse(final ByteBuffer input, final boolean isAuthenticated) throws MalformedRequestException
     {
@@ -70,6 +75,12 @@ public final class RequestParser
         }
 
         return request;
+    }
+
+    /** Returns the command of the last request that has exceeded a limit, in lower case, or "" if the name itself is too long. */
+    public String skippedName()
+    {
+        return skippedName;
     }
 
     /** Returns whether a request has begun and is not complete. */
@@ -175,8 +186,8 @@ public final class RequestParser
         argumentCount = (int)count;
         argumentIndex = 0;
         requestBytes = 0;
-        arguments = count > ARGUMENTS_MAX ? null : new byte[Math.min(argumentCount, FIRST_ARGUMENTS)][];
-        return null == arguments ? TOO_LARGE : null;
+        arguments = new byte[Math.min(argumentCount, FIRST_ARGUMENTS)][];
+        return null;
     }
 
     private byte[][] onLengthLine(final boolean isAuthenticated) throws MalformedRequestException
@@ -197,8 +208,7 @@ public final class RequestParser
 
         if (requestBytes > REQUEST_BYTES_MAX)
         {
-            takeArguments();
-            return TOO_LARGE;
+            return skipRequest();
         }
 
         if (arguments.length == argumentIndex)
@@ -249,7 +259,19 @@ public final class RequestParser
         }
 
         state = ++argumentIndex < argumentCount ? State.LENGTH_LINE : State.REQUEST_LINE;
+        if (null != arguments && argumentCount > ARGUMENTS_MAX)
+        {
+            return skipRequest();
+        }
+
         return State.REQUEST_LINE == state ? takeArguments() : null;
+    }
+
+    private byte[][] skipRequest()
+    {
+        final byte[] name = takeArguments()[0];
+        skippedName = null == name || name.length > SHORT_LINE_BYTES ? "" : new String(name, ISO_8859_1).toLowerCase(Locale.ROOT);
+        return TOO_LARGE;
     }
 
     private byte[][] takeArguments()

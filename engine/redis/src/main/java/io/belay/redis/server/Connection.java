@@ -15,7 +15,6 @@ import java.nio.channels.SelectionKey;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import org.agrona.CloseHelper;
 
 /**
  * A client's connection. It executes requests as far as their order and the limits allow, and sends the replies in order. Only
@@ -28,6 +27,11 @@ final class Connection
 
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
     private static final long READ_AHEAD_BYTES = 64 << 10;
+
+    /** While its commands wait, a connection reads further ahead, so that the timeouts of a long pipeline run together. */
+    private static final long WAITING_READ_AHEAD_BYTES = 8 << 20;
+
+    private static final long WAITING_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
      * Requests wait while this much of the replies is unsent. Input is then read without limit, because many clients write a
@@ -64,6 +68,14 @@ final class Connection
     private boolean isBlocked;
     private long requestSinceNs = acceptedNs;
     private long sendSinceNs = acceptedNs;
+
+    /**
+     * A command's timeout counts from its arrival, or from this time if that is later. Otherwise a command would fail behind a
+     * blocked read, a long pipeline or unread replies, although nothing is unavailable.
+     */
+    private long progressNs = acceptedNs;
+
+    private boolean isWaiting;
     private boolean hasUnknownOutcome;
     private volatile boolean isGone;
     private volatile boolean hasEndedInput;
@@ -87,6 +99,7 @@ final class Connection
         private final int weight;
         private final long bytes;
         private ReplyQueue.Slot slot;
+        private boolean hasStartedInTime;
 
         InFlight(final int weight, final long bytes)
         {
@@ -173,7 +186,7 @@ final class Connection
         }
         catch (final IOException ex)
         {
-            close(); // Usually the client has reset the connection.
+            close(); // The client has reset a lingering connection.
         }
 
         if (!isClosed())
@@ -191,14 +204,15 @@ final class Connection
             final ByteBuffer input = server.inputBuffer.clear();
             hasEndedInput = !transport.read(input);
             runtime.add(RedisStatistic.RECEIVED_BYTES, input.position());
-            requests.borrow(State.OPEN == state ? input.flip() : null);
+            requests.borrow(State.OPEN == state ? input.flip() : null, server.nowNs);
         }
 
         execute();
         final boolean hasBacklog = requests.endTurn();
         final boolean wasUnsentFull = isUnsentFull();
         final long sent = replies.send(transport, server.outputBuffer);
-        runtime.add(RedisStatistic.SENT_BYTES, sent);
+        runtime.add(RedisStatistic.SENT_BYTES, transport.isBroken() ? 0 : sent);
+        progressNs = wasUnsentFull ? server.nowNs : progressNs;
         sendSinceNs = sent > 0 || !transport.isWriteBlocked() ? server.nowNs : sendSinceNs;
         if (hasBacklog || (wasUnsentFull && !isUnsentFull()) || (transport.hasBufferedInput() && wantsInput()))
         {
@@ -220,7 +234,8 @@ final class Connection
     private boolean wantsInput()
     {
         return !hasEndedInput && transport.mayRead() &&
-            (requests.unparsedBytes() < READ_AHEAD_BYTES || (isUnsentFull() && isLoggedIn()) || isBlocked);
+            (requests.unparsedBytes() < READ_AHEAD_BYTES || (isUnsentFull() && isLoggedIn()) || isBlocked ||
+            (isWaiting && requests.unparsedBytes() < WAITING_READ_AHEAD_BYTES && server.hasSpareMemory()));
     }
 
     private void execute()
@@ -246,6 +261,12 @@ final class Connection
             reply(Reply.error(ex.getMessage()));
             finish();
         }
+    }
+
+    /** Returns the command of the current request, if that is too large to have arguments. */
+    String skippedName()
+    {
+        return requests.skippedName();
     }
 
     /** Adds the reply to the current request. */
@@ -275,15 +296,17 @@ final class Connection
      */
     boolean mayStart(final Object order, final int weight)
     {
-        return 0 == inFlightWeight ||
-            (order.equals(inFlightOrder) && inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
+        return 0 == inFlightWeight || ((order.equals(inFlightOrder) || server.settings.isOrderPerMarket()) &&
+            inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
     }
 
     /** Starts the current request, unless the starter throws. Its job supplies the reply. */
     void start(final Object order, final int weight, final long bytes, final Consumer<Job> starter)
     {
         final InFlight command = new InFlight(weight, bytes);
-        server.admit(new Job(command, session.isResp3, runtime), starter);
+        final long sinceNs = requests.arrivalNs() - progressNs > 0 ? requests.arrivalNs() : progressNs;
+        command.hasStartedInTime = server.nowNs - sinceNs < runtime.timeoutNs();
+        server.admit(new Job(command, session.isResp3, runtime, sinceNs), starter);
         command.slot = replies.reserve();
         inFlightOrder = order;
         inFlightWeight += weight;
@@ -309,6 +332,18 @@ final class Connection
         {
             server.orphanedBytes -= command.bytes;
             return;
+        }
+
+        if (job.hasFailedTemporarily() && transport.isBroken())
+        {
+            close(); // Nobody will repeat the command, so the later ones must not run without it.
+            return;
+        }
+
+        if (command.hasStartedInTime && !job.hasFailedTemporarily())
+        {
+            progressNs = server.nowNs;
+            isWaiting = false;
         }
 
         if (null == job.reply() && !hasUnknownOutcome)
@@ -337,6 +372,12 @@ final class Connection
     /** Like {@link #finish}, and ends a blocked read, because the gateway is stopping. */
     void finishSoon()
     {
+        if (transport.isBroken())
+        {
+            close();
+            return;
+        }
+
         finish();
         hasEndedInput = true;
         server.schedule(this);
@@ -372,6 +413,12 @@ final class Connection
             return;
         }
 
+        isWaiting = inFlightWeight > 0 && nowNs - progressNs >= WAITING_NS;
+        if (isWaiting && requests.unparsedBytes() >= READ_AHEAD_BYTES)
+        {
+            server.schedule(this);
+        }
+
         final String omission =
             !isLoggedIn() && nowNs - acceptedNs >= Math.min(timeoutNs, LOGIN_NS_MAX) ? "authenticate" :
             transport.isWriteBlocked() && nowNs - sendSinceNs >= timeoutNs ? "read its replies" :
@@ -398,7 +445,7 @@ final class Connection
             requests.clear();
             replies.clear();
             session.discardTransaction();
-            CloseHelper.quietClose(transport.channel);
+            transport.close();
             server.orphanedBytes += inFlightBytes;
             server.onClosed(this);
         }

@@ -47,6 +47,8 @@ final class ConnectionCommands
     {
         if (0 != arguments.integer(1))
         {
+            session.server.runtime.warn("a client has asked for a database other than 0", session.connection.describe() +
+                " uses database 0 if it ignores the error, as ioredis does: remove the number from its URL");
             throw new CommandException("ERR DB index is out of range");
         }
 

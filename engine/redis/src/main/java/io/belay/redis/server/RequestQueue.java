@@ -14,17 +14,24 @@ final class RequestQueue
     /** A connection parses about this much of its earlier input at a time, so that a backlog does not delay other clients. */
     private static final int TURN_BYTES = 128 << 10;
 
-    private final ArrayDeque<ByteBuffer> unparsed = new ArrayDeque<>(1);
+    private final ArrayDeque<Input> unparsed = new ArrayDeque<>(1);
     private int turnBytes;
     private RequestParser parser = new RequestParser();
     private ByteBuffer borrowed;
+    private long borrowedNs;
     private Arguments next;
+    private long nextArrivalNs;
     private long nextBytes;
     private long unparsedBytes;
 
-    /** Adds input without copying it. {@link #endTurn} must be called before the buffer is used for anything else. */
-    void borrow(final ByteBuffer input)
+    private record Input(ByteBuffer bytes, long arrivalNs)
     {
+    }
+
+    /** Adds input without copying it. {@link #endTurn} must be called before the buffer is used for anything else. */
+    void borrow(final ByteBuffer input, final long nowNs)
+    {
+        borrowedNs = nowNs;
         borrowed = input;
     }
 
@@ -34,7 +41,7 @@ final class RequestQueue
         if (null != borrowed && borrowed.hasRemaining())
         {
             unparsedBytes += borrowed.remaining() + OVERHEAD_BYTES;
-            unparsed.add(ByteBuffer.allocate(borrowed.remaining()).put(borrowed).flip());
+            unparsed.add(new Input(ByteBuffer.allocate(borrowed.remaining()).put(borrowed).flip(), borrowedNs));
         }
 
         final boolean wasInterrupted = turnBytes >= TURN_BYTES;
@@ -48,24 +55,40 @@ final class RequestQueue
     {
         while (null == next && !unparsed.isEmpty() && turnBytes < TURN_BYTES)
         {
-            parse(unparsed.peek(), isAuthenticated);
-            if (!unparsed.peek().hasRemaining())
+            final ByteBuffer input = unparsed.peek().bytes();
+            parse(input, unparsed.peek().arrivalNs(), isAuthenticated);
+            if (!input.hasRemaining())
             {
-                turnBytes += unparsed.peek().capacity();
-                unparsedBytes -= unparsed.remove().capacity() + OVERHEAD_BYTES;
+                unparsed.remove();
+                turnBytes += input.capacity();
+                unparsedBytes -= input.capacity() + OVERHEAD_BYTES;
             }
         }
 
         if (null == next && null != borrowed && unparsed.isEmpty())
         {
-            parse(borrowed, isAuthenticated);
+            parse(borrowed, borrowedNs, isAuthenticated);
         }
 
         return next;
     }
 
-    private void parse(final ByteBuffer input, final boolean isAuthenticated) throws MalformedRequestException
+    /** Returns when the last byte of the next request was received. */
+    long arrivalNs()
     {
+        return nextArrivalNs;
+    }
+
+    /** Returns the command of the next request, if that is too large. */
+    String skippedName()
+    {
+        return parser.skippedName();
+    }
+
+    private void parse(final ByteBuffer input, final long arrivalNs, final boolean isAuthenticated)
+        throws MalformedRequestException
+    {
+        nextArrivalNs = arrivalNs;
         final byte[][] request = parser.parse(input, isAuthenticated);
         next = null == request ? null : new Arguments(request);
         nextBytes = null == next ? 0 : next.memoryBytes();

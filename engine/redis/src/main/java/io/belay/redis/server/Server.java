@@ -136,7 +136,7 @@ public final class Server
         {
             stopDeadlineNs = nowNs + STOP_NS;
             CloseHelper.quietClose(listener);
-            connections.forEach(Connection::finishSoon);
+            connections().forEach(Connection::finishSoon);
         });
         GatewayRuntime.join(thread);
     }
@@ -167,6 +167,11 @@ public final class Server
     List<Connection> connections()
     {
         return List.copyOf(connections);
+    }
+
+    boolean hasSpareMemory()
+    {
+        return memoryBytes < settings.memoryBytes() / 4;
     }
 
     /** Starts a job, unless clients that have left have filled the queues. Closing connections could not free that memory. */
@@ -399,11 +404,12 @@ public final class Server
     private Transport transport(final SocketChannel channel, final Connection connection)
     {
         return null == settings.tls() ? new Transport(channel) :
-            new TlsTransport(channel, settings.tls().get(), receivedRecords, encryptedRecords, (step) -> handshakes.send(() ->
-            {
-                step.run();
-                post(() -> schedule(connection));
-            }));
+            new TlsTransport(channel, settings.tls().get().context(), receivedRecords, encryptedRecords,
+                (step) -> handshakes.send(() ->
+                {
+                    step.run();
+                    post(() -> schedule(connection));
+                }));
     }
 
     /** A handshake takes milliseconds of CPU time, which would delay the commands of all other clients. */

@@ -8,6 +8,7 @@ import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.Syntax;
 import io.belay.redis.keys.Glob;
 import io.belay.redis.resp.Reply;
+import io.belay.redis.store.StoreMonitor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,7 +86,9 @@ final class ServerCommands
             "connected_clients:" + runtime.get(RedisStatistic.CONNECTIONS),
             "maxclients:" + runtime.get(RedisStatistic.CONNECTIONS_MAX),
             "blocked_clients:" + runtime.get(RedisStatistic.BLOCKED_CONNECTIONS)));
+        final StoreMonitor.Size size = null == server.store ? null : server.store.monitor().size();
         sections.put("Memory", List.of(
+            "used_memory:" + (runtime.get(RedisStatistic.MEMORY_BYTES) + (null == size ? 0 : size.usedBytes())),
             "mem_clients_normal:" + runtime.get(RedisStatistic.MEMORY_BYTES), "maxmemory_policy:noeviction"));
         sections.put("Persistence", List.of("loading:0"));
         sections.put("Stats", List.of(
@@ -98,6 +101,12 @@ final class ServerCommands
             "total_error_replies:" + runtime.get(RedisStatistic.ERROR_REPLIES)));
         sections.put("Replication", List.of("role:master"));
         sections.put("Cluster", List.of("cluster_enabled:0"));
+        if (null != size)
+        {
+            // The store does not count the keys with a TTL, but monitoring tools ignore a line without those fields.
+            sections.put("Keyspace", List.of("db0:keys=" + size.keys() + ",expires=0,avg_ttl=0"));
+        }
+
         sections.put("Belay", Arrays.stream(RedisStatistic.values())
             .map((statistic) -> "belay_" + statistic.name().toLowerCase(Locale.ROOT) + ':' + runtime.get(statistic)).toList());
         return sections;

@@ -1,8 +1,8 @@
 package io.belay.redis.server;
 
+import io.belay.redis.access.ServerCertificate;
 import io.belay.redis.access.Users;
 import io.belay.redis.access.WatchedFiles;
-import javax.net.ssl.SSLContext;
 
 /**
  * The settings of the network thread.
@@ -12,11 +12,12 @@ import javax.net.ssl.SSLContext;
  */
 public record ServerSettings(
     WatchedFiles<Users> users,
-    WatchedFiles<SSLContext> tls,
+    WatchedFiles<ServerCertificate> tls,
     int connectionsMax,
     long memoryBytes,
     long stallTimeoutNs,
     boolean isFlushAllowed,
+    boolean isOrderPerMarket,
     String version)
 {
 }

@@ -41,7 +41,7 @@ final class Session
     {
         this.connection = connection;
         this.server = server;
-        lane = null == server.store ? null : server.store.newLane();
+        lane = null == server.store ? null : server.store.newLane(server.settings.isOrderPerMarket());
         logOut();
     }
 
@@ -87,7 +87,7 @@ final class Session
     /** Executes a request, or returns false if it must wait. The connection is served again when it may be worth another try. */
     boolean tryExecute(final Arguments arguments)
     {
-        final String commandName = 0 == arguments.count() ? "" : arguments.word(0);
+        final String commandName = 0 == arguments.count() ? connection.skippedName() : arguments.word(0);
         final Command command = server.commands.get(commandName);
         lastCommandNs = server.nowNs;
         lastCommand = null == command ? lastCommand : command.syntax().name();
@@ -175,7 +175,7 @@ final class Session
         {
             transaction.fail();
         }
-        else if (null != user && command instanceof Command.Watch && command.syntax().accepts(arguments))
+        else if (null != user && command instanceof Command.Watch && 1 != arguments.count())
         {
             watchedKeys().onWatchRefused();
         }

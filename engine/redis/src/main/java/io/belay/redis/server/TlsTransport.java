@@ -8,6 +8,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
+import org.agrona.CloseHelper;
 
 /** A connection with TLS. It keeps only incomplete records, so an idle connection needs no buffers. */
 final class TlsTransport extends Transport
@@ -52,7 +53,7 @@ final class TlsTransport extends Transport
     boolean read(final ByteBuffer target) throws IOException
     {
         received.clear().put(unread.duplicate());
-        boolean isOpen = channel.read(received) >= 0;
+        boolean isOpen = receive(received);
         received.flip();
         isReadInterrupted = true;
         while (isReadInterrupted && advanceHandshake())
@@ -126,10 +127,10 @@ final class TlsTransport extends Transport
         final SSLEngineResult result = call(true, source, encrypted.clear());
         if (SSLEngineResult.Status.CLOSED == result.getStatus() && source.hasRemaining())
         {
-            throw new IOException("the client has ended the TLS session");
+            discard(source); // Before TLS 1.3, a client that ends its input ends the whole session.
         }
 
-        channel.write(encrypted.flip());
+        send(encrypted.flip());
         unsent = copyOfRest(encrypted);
         return result.bytesProduced() > 0;
     }
@@ -144,7 +145,7 @@ final class TlsTransport extends Transport
     {
         if (unsent.hasRemaining())
         {
-            channel.write(unsent);
+            send(unsent);
             unsent = unsent.hasRemaining() ? unsent : NOTHING;
         }
 
@@ -195,5 +196,16 @@ final class TlsTransport extends Transport
         }
 
         super.endOutput();
+    }
+
+    @Override
+    void close()
+    {
+        if (isEstablished && !engine.isOutboundDone())
+        {
+            CloseHelper.quietClose(this::endOutput);
+        }
+
+        super.close();
     }
 }

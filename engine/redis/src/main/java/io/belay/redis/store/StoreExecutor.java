@@ -17,11 +17,13 @@ import io.belay.redis.keys.Operation;
 import io.belay.redis.keys.StoredData;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * The thread that executes the operations of all connections. It starts each when the order of its connection allows, chooses
@@ -37,23 +39,29 @@ public final class StoreExecutor
     private static final int SCAN_THREADS = 2;
     private static final long BUSY_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long BACKED_UP_WAIT_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final long SWEEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final AttemptResult NO_WORKER = AttemptResult.failure(Result.NO_STORE,
+        "the command was not sent to the store in time: it has waited for other transactions");
 
     private final GatewayRuntime runtime;
     private final Inbox<Runnable> inbox = new Inbox<>();
     private final StorePipeline pipeline;
-    private final WorkerPool<StoreWorker> transactionWorkers;
-    private final WorkerPool<StoreWorker> scanWorkers;
+    private final StoreMonitor monitor;
+    private final WorkerQueue<WorkerTask> transactionWorkers;
+    private final WorkerQueue<WorkerTask> scanWorkers;
     private final KeyReservations reservations = new KeyReservations();
     private final ArrayDeque<Lane> readyLanes = new ArrayDeque<>();
     private final Consumer<Lane> resumer = this::resume;
+    private long sweptNs = System.nanoTime();
 
     /** Starts the thread, which connects to the store in the background. */
     public StoreExecutor(final Supplier<BelayStore.Context> contexts, final GatewayRuntime runtime)
     {
         this.runtime = runtime;
         final Supplier<StoreWorker> workers = () -> new StoreWorker(contexts, runtime);
-        transactionWorkers = new WorkerPool<>(runtime, "transaction", TRANSACTION_THREADS, workers);
-        scanWorkers = new WorkerPool<>(runtime, "scan", SCAN_THREADS, workers);
+        transactionWorkers = newWorkers("transaction", TRANSACTION_THREADS, workers);
+        scanWorkers = newWorkers("scan", SCAN_THREADS, workers);
+        monitor = new StoreMonitor(contexts, runtime);
         pipeline = new StorePipeline(contexts, runtime, new StorePipeline.Listener()
         {
             @Override
@@ -78,10 +86,25 @@ public final class StoreExecutor
         runtime.start("store", this::run);
     }
 
-    /** Returns the lane for a new connection. Thread-safe. */
-    public Lane newLane()
+    private WorkerQueue<WorkerTask> newWorkers(final String name, final int count, final Supplier<StoreWorker> workers)
     {
-        return new Lane(pipeline::read);
+        final WorkerPool<StoreWorker> pool = new WorkerPool<>(runtime, name, count * WorkerQueue.THREADS_FACTOR, workers);
+        return new WorkerQueue<>(count, SystemNanoClock.INSTANCE, (task, threads) -> pool.execute((worker) ->
+        {
+            report(task.job, task.work.apply(worker));
+            task.queue.onFinished(task);
+        }, threads));
+    }
+
+    public StoreMonitor monitor()
+    {
+        return monitor;
+    }
+
+    /** Returns the lane for a new connection. Thread-safe. */
+    public Lane newLane(final boolean isOrderPerMarket)
+    {
+        return new Lane(pipeline::read, isOrderPerMarket);
     }
 
     /** Queues an operation behind the earlier ones of its lane. Call {@link #signal} after the last of a series. Thread-safe. */
@@ -111,6 +134,7 @@ public final class StoreExecutor
                     event.run();
                 }
 
+                sweepWorkers();
                 for (int count = readyLanes.size(); count > 0; count--)
                 {
                     resume(readyLanes.remove());
@@ -126,6 +150,23 @@ public final class StoreExecutor
                     LockSupport.parkNanos(StoreClient.RETRY_NS);
                 }
             }
+        }
+    }
+
+    /** Fails the jobs that have got no worker in time. One that waits for a shard must not keep keys of others reserved. */
+    private void sweepWorkers()
+    {
+        final long nowNs = System.nanoTime();
+        if (nowNs - sweptNs < SWEEP_NS)
+        {
+            return;
+        }
+
+        sweptNs = nowNs;
+        for (final WorkerQueue<WorkerTask> workers : List.of(transactionWorkers, scanWorkers))
+        {
+            workers.sweep().forEach((task) -> conclude(task.job, task.overdue));
+            workers.stalled().stream().filter((task) -> task.shards().size() > 1).forEach((task) -> releaseKeys(task.job));
         }
     }
 
@@ -173,7 +214,7 @@ public final class StoreExecutor
             {
                 lane.waiting.remove();
             }
-            else if (!lane.admits(job.group))
+            else if (!lane.admits(job))
             {
                 return;
             }
@@ -209,6 +250,7 @@ public final class StoreExecutor
         }
 
         job.route = job.findRoute(pipeline.client().store());
+        job.routes = null == job.route || keyspace.usesRanges() ? job.findRoutes(pipeline.client().store()) : null;
         final boolean isGet = !job.operation.mayWrite() && 1 == keyspace.keys().size() && !keyspace.needsSource();
         if (null != job.route && job.operation.isSingleCommand() && (isGet || keyspace.isComplete()))
         {
@@ -220,7 +262,7 @@ public final class StoreExecutor
 
     private void start(final StoreJob job)
     {
-        job.lane.onStarted(job.group);
+        job.lane.onStarted(job);
         if (null != job.group && !job.group.isWrite())
         {
             job.lane.gets.onStarted(job);
@@ -279,9 +321,10 @@ public final class StoreExecutor
     private void handToWorker(final StoreJob job)
     {
         final boolean isFlush = job.keyspace.isFlushed() && job.operation.isSingleCommand();
-        final WorkerPool<StoreWorker> workers = job.keyspace.usesRanges() ? scanWorkers : transactionWorkers;
+        final WorkerQueue<WorkerTask> workers = job.keyspace.usesRanges() ? scanWorkers : transactionWorkers;
         job.forgetAttempt();
-        workers.execute((worker) -> report(job, worker.execute(job, isFlush, () -> inbox.send(() -> onConflict(job)))));
+        workers.add(new WorkerTask(
+            job, workers, NO_WORKER, (worker) -> worker.execute(job, isFlush, () -> inbox.send(() -> onConflict(job)))));
     }
 
     /** Runs on a worker, which pauses if replies are produced faster than the network thread takes them. */
@@ -386,7 +429,8 @@ public final class StoreExecutor
     {
         if (null != outcome.command() && !job.job.isOverdue() && job.lane.isolate())
         {
-            transactionWorkers.execute((worker) -> report(job, worker.resend(job, outcome)));
+            transactionWorkers.add(new WorkerTask(job, transactionWorkers,
+                AttemptResult.failure(Result.UNKNOWN, outcome.message()), (worker) -> worker.resend(job, outcome)));
         }
         else
         {
@@ -409,7 +453,7 @@ public final class StoreExecutor
 
     private void finish(final StoreJob job)
     {
-        job.lane.onFinished();
+        job.lane.onFinished(job);
         job.lane.gets.onFinished(job);
         schedule(job.lane);
         releaseKeys(job);

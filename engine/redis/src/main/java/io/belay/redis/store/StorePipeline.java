@@ -9,13 +9,18 @@ import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.keys.Key;
 import io.belay.redis.keys.WriteTarget;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Sends the gets and the writes of all connections through one client of the store, each in the order in which they were queued.
- * It limits the memory of what is in flight. Not thread-safe.
+ * Sends the gets and the writes of all connections through one client of the store, each in the order in which they were queued
+ * for their shard. It limits the memory of what is in flight. The shards that have requests share each limit equally, so one that
+ * does not respond cannot use it up. Not thread-safe.
  */
 final class StorePipeline implements AutoCloseable
 {
@@ -30,15 +35,14 @@ final class StorePipeline implements AutoCloseable
     private final GatewayRuntime runtime;
     private final Listener listener;
     private final StoreClient client;
-    private final ArrayDeque<Request> unsentReads = new ArrayDeque<>();
-    private final ArrayDeque<Request> unsentWrites = new ArrayDeque<>();
+    private final Map<String, Shard> shardsByRoute = new HashMap<>();
+    private final List<Shard> shards = new ArrayList<>();
     private final Long2ObjectHashMap<Request> sentByTicket = new Long2ObjectHashMap<>();
     private final ArrayDeque<Answer> answers = new ArrayDeque<>();
     private final Batch batch = new Batch();
     private final WriteTarget batchTarget = Writes.to(batch);
-    private int sentReadCount;
-    private long sentBytes;
-    private long heldBytes;
+    private int requestCount;
+    private int firstShard;
 
     /** Receives the results. It may queue further requests. */
     interface Listener
@@ -51,8 +55,19 @@ final class StorePipeline implements AutoCloseable
     }
 
     /** A get of a key, or a write if the key is null. */
-    private record Request(StoreJob job, Key key, long writeBytes, long heldBytes)
+    private record Request(StoreJob job, Shard shard, Key key, long writeBytes, long heldBytes)
     {
+    }
+
+    /** The unfinished requests of one route. */
+    private static final class Shard
+    {
+        private final ArrayDeque<Request> unsentReads = new ArrayDeque<>();
+        private final ArrayDeque<Request> unsentWrites = new ArrayDeque<>();
+        private int requestCount;
+        private int sentReadCount;
+        private long sentBytes;
+        private long heldBytes;
     }
 
     StorePipeline(final Supplier<BelayStore.Context> contexts, final GatewayRuntime runtime, final Listener listener)
@@ -71,36 +86,70 @@ final class StorePipeline implements AutoCloseable
     void read(final StoreJob job)
     {
         job.pendingReadCount = job.keyspace.missing().size();
+        final Shard shard = addRequests(job, job.pendingReadCount);
         for (final Key key : job.keyspace.missing())
         {
-            unsentReads.add(new Request(job, key, 0, 0));
+            shard.unsentReads.add(new Request(job, shard, key, 0, 0));
         }
     }
 
     /** Queues the writes of the job's evaluation, on the condition that what it has read is unchanged. */
     void write(final StoreJob job)
     {
-        heldBytes += job.keyspace.usedBytes();
-        unsentWrites.add(new Request(job, null, job.keyspace.writeBytes(), job.keyspace.usedBytes()));
+        final Shard shard = addRequests(job, 1);
+        shard.heldBytes += job.keyspace.usedBytes();
+        shard.unsentWrites.add(new Request(job, shard, null, job.keyspace.writeBytes(), job.keyspace.usedBytes()));
+    }
+
+    private Shard addRequests(final StoreJob job, final int count)
+    {
+        Shard shard = shardsByRoute.get(job.route);
+        if (null == shard)
+        {
+            shard = new Shard();
+            shardsByRoute.put(job.route, shard);
+            shards.add(shard);
+        }
+
+        shard.requestCount += count;
+        requestCount += count;
+        return shard;
     }
 
     boolean isIdle()
     {
-        return sentByTicket.isEmpty() && unsentReads.isEmpty() && unsentWrites.isEmpty();
+        return 0 == requestCount;
     }
 
     /** Submits what the limits allow, and fails the requests that have waited too long. */
     void send()
     {
-        while (!unsentWrites.isEmpty() && trySend(unsentWrites.peek(), sentBytes < SENT_BYTES_MAX))
+        final int count = shards.size();
+        int busyCount = 0;
+        for (int i = 0; i < count; i++)
         {
-            unsentWrites.remove();
+            busyCount += shards.get(i).requestCount > 0 ? 1 : 0;
         }
 
-        while (!unsentReads.isEmpty() &&
-            trySend(unsentReads.peek(), sentReadCount < READS_MAX && heldBytes < HELD_BYTES_MAX && !runtime.isBackedUp()))
+        // The shards take turns at being first, because they also compete for the client's window.
+        firstShard = firstShard + 1 < count ? firstShard + 1 : 0;
+        for (int i = 0; i < count; i++)
         {
-            unsentReads.remove();
+            send(shards.get((firstShard + i) % count), busyCount);
+        }
+    }
+
+    private void send(final Shard shard, final int busyCount)
+    {
+        while (!shard.unsentWrites.isEmpty() && trySend(shard.unsentWrites.peek(), shard.sentBytes * busyCount < SENT_BYTES_MAX))
+        {
+            shard.unsentWrites.remove();
+        }
+
+        while (!shard.unsentReads.isEmpty() && trySend(shard.unsentReads.peek(),
+            shard.sentReadCount * busyCount < READS_MAX && shard.heldBytes * busyCount < HELD_BYTES_MAX && !runtime.isBackedUp()))
+        {
+            shard.unsentReads.remove();
         }
     }
 
@@ -122,8 +171,8 @@ final class StorePipeline implements AutoCloseable
             }
 
             sentByTicket.put(ticket, request);
-            sentReadCount += null == request.key() ? 0 : 1;
-            sentBytes += request.writeBytes();
+            request.shard().sentReadCount += null == request.key() ? 0 : 1;
+            request.shard().sentBytes += request.writeBytes();
         }
         catch (final IllegalArgumentException ex)
         {
@@ -191,8 +240,8 @@ final class StorePipeline implements AutoCloseable
         for (Answer answer = answers.poll(); null != answer; answer = answers.poll())
         {
             final Request request = sentByTicket.remove(answer.ticket());
-            sentReadCount -= null == request.key() ? 0 : 1;
-            sentBytes -= request.writeBytes();
+            request.shard().sentReadCount -= null == request.key() ? 0 : 1;
+            request.shard().sentBytes -= request.writeBytes();
             if (null != request.key() && answer.isDone())
             {
                 request.job().stored.add(request.key(), answer.item(), answer.timestamp());
@@ -208,7 +257,9 @@ final class StorePipeline implements AutoCloseable
     private void finish(final Request request, final AttemptResult outcome)
     {
         final StoreJob job = request.job();
-        heldBytes -= request.heldBytes();
+        request.shard().heldBytes -= request.heldBytes();
+        request.shard().requestCount--;
+        requestCount--;
         if (null == request.key())
         {
             listener.onOutcome(job, outcome);

@@ -138,7 +138,7 @@ final class StoreWorker implements WorkerPool.Resource
      */
     private void readAcrossShards(final StoreJob job, final Set<Key> keys)
     {
-        Latest latest = findLatest(job.job, keys);
+        Latest latest = findLatest(job, keys);
         for (int attempt = 1; ; attempt++)
         {
             final long timestamp = latest.clock();
@@ -148,7 +148,7 @@ final class StoreWorker implements WorkerPool.Resource
                 return;
             }
 
-            latest = findLatest(job.job, keys);
+            latest = findLatest(job, keys);
             if (latest.write() <= timestamp)
             {
                 return;
@@ -162,7 +162,7 @@ final class StoreWorker implements WorkerPool.Resource
     }
 
     /** Each key is read, because a linearizable read waits only for the transactions that have locked its own key. */
-    private Latest findLatest(final Job job, final Set<Key> keys)
+    private Latest findLatest(final StoreJob job, final Set<Key> keys)
     {
         long clock = 0;
         long write = 0;
@@ -196,12 +196,12 @@ final class StoreWorker implements WorkerPool.Resource
 
     private void evaluate(final StoreJob job, final Reads reads, final LongSupplier timestamp)
     {
-        job.beginAttempt(new Source(job.job, client.store(), reads, timestamp));
+        job.beginAttempt(new Source(job, client.store(), reads, timestamp));
         while (!job.keyspace.isComplete())
         {
             for (final Key key : job.keyspace.missing())
             {
-                OverdueException.check(job.job);
+                OverdueException.check(job);
                 job.stored.add(key, reads.get(key.bytes()), 0);
                 if (job.stored.bytes() > Reply.BYTES_MAX)
                 {
@@ -219,16 +219,18 @@ final class StoreWorker implements WorkerPool.Resource
     {
         private static final long serialVersionUID = 1L;
 
-        static void check(final Job job)
+        /** Called between the reads of a job, which shows that it makes progress. */
+        static void check(final StoreJob job)
         {
-            if (job.isOverdue())
+            job.progressNs = System.nanoTime();
+            if (job.job.isOverdue())
             {
                 throw new OverdueException();
             }
         }
     }
 
-    private record Source(Job job, BelayStore store, Reads reads, LongSupplier timestamp) implements StoredData.Source
+    private record Source(StoreJob job, BelayStore store, Reads reads, LongSupplier timestamp) implements StoredData.Source
     {
         @Override
         public void scan(final Range range, final Predicate<Item> handler)

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +40,8 @@ class PemFilesTest
 
     private SSLContext load(final String certificate, final String key) throws IOException
     {
-        return PemFiles.context(Path.of(certificate), Files.readAllBytes(directory.resolve(certificate)),
-            Path.of(key), Files.readAllBytes(directory.resolve(key)));
+        return PemFiles.parse(Path.of(certificate), Files.readAllBytes(directory.resolve(certificate)),
+            Path.of(key), Files.readAllBytes(directory.resolve(key))).context();
     }
 
     private void assertRefused(final String reason, final String certificate, final String key)
@@ -66,6 +67,27 @@ class PemFilesTest
         assertRefused("cut.crt has an invalid certificate", "cut.crt", "a.key");
         assertRefused("no unencrypted private key", "a.crt", "encrypted.key");
         assertRefused("no unencrypted private key", "a.crt", "old-encrypted.key");
+    }
+
+    private static ServerCertificate validBetween(final long fromSeconds, final long toSeconds)
+    {
+        return new ServerCertificate(
+            Path.of("a.crt"), null, Instant.ofEpochSecond(fromSeconds), Instant.ofEpochSecond(toSeconds));
+    }
+
+    @Test
+    void shouldReplaceAValidCertificateOnlyWithAValidOne()
+    {
+        final Instant now = Instant.ofEpochSecond(100);
+        final ServerCertificate valid = validBetween(0, 200);
+        final ServerCertificate expired = validBetween(0, 99);
+        final ServerCertificate early = validBetween(101, 300);
+
+        assertThrows(IllegalArgumentException.class, () -> expired.replacing(valid, now));
+        assertThrows(IllegalArgumentException.class, () -> early.replacing(valid, now));
+        assertEquals(early, early.replacing(valid, now.plusSeconds(1)));
+        assertEquals(early, early.replacing(expired, now));
+        assertEquals(expired, expired.replacing(null, now));
     }
 
     @ParameterizedTest

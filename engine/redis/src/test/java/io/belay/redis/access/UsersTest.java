@@ -30,7 +30,7 @@ class UsersTest
 
     private static Users users(final byte[] content)
     {
-        return new Users(Path.of("users"), content);
+        return new Users(Path.of("users"), content, false);
     }
 
     private Path write(final String content, final String mode) throws IOException
@@ -41,7 +41,7 @@ class UsersTest
 
     private static WatchedFiles<Users> watch(final Path file)
     {
-        return new WatchedFiles<>(List.of(file), (contents) -> new Users(file, contents.get(0)));
+        return new WatchedFiles<>(List.of(file), (contents, previous) -> new Users(file, contents.get(0), null != previous));
     }
 
     @ParameterizedTest
@@ -79,11 +79,41 @@ class UsersTest
     }
 
     @Test
+    void shouldReadAHashInCapitalsOrWithACommentAndWarnOfPasswordsThatLookLikeEither()
+    {
+        final Users users = users(("anna read-only SHA256:" + ABC_HASH + "\nben read-only sha256:" + ABC_HASH + " # risk desk\n" +
+            "cleo read-only secret # risk desk\ndan read-only SHA256:secret\neve read-only secret#1").getBytes(UTF_8));
+
+        assertEquals("anna", users.authenticate("anna", "abc".getBytes(UTF_8)).name());
+        assertEquals("ben", users.authenticate("ben", "abc".getBytes(UTF_8)).name());
+        assertEquals("dan", users.authenticate("dan", "SHA256:secret".getBytes(UTF_8)).name());
+        assertEquals(List.of("users, line 3", "users, line 4"),
+            users.warnings().stream().map((warning) -> warning.substring(0, warning.indexOf(':'))).toList());
+        assertFalse(users.warnings().toString().contains("secret"));
+    }
+
+    @Test
+    void shouldAdmitNobodyOnceTheFileStaysEmpty() throws IOException
+    {
+        final WatchedFiles<Users> watched = watch(write("anna read-only a", "rw-------"));
+        final System.Logger log = Loggers.to((line) -> { });
+        write("", "rw-------");
+        for (int i = 0; i < 3; i++)
+        {
+            watched.reload(log);
+            assertTrue(watched.get().hasName("anna"), "the file may be being rewritten");
+        }
+
+        watched.reload(log);
+        assertFalse(watched.get().hasName("anna"));
+    }
+
+    @Test
     void shouldKeepUsersAndWarnOnceWhileFileIsInvalid() throws IOException
     {
         final WatchedFiles<Users> watched = watch(write("anna read-only a", "rw-------"));
         final List<String> log = new ArrayList<>();
-        write("", "rw-------");
+        write("anna", "rw-------");
         watched.reload(Loggers.to(log::add));
         watched.reload(Loggers.to(log::add));
         assertTrue(watched.get().hasName("anna"));

@@ -1,0 +1,153 @@
+package io.belay.redis.store;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjIntConsumer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Decides which tasks get a worker, so that those which wait for one shard do not delay those for another.
+ * <p>
+ * Only a few tasks run at a time. One that makes no progress is <em>stalled</em>. It keeps its thread, because its call cannot be
+ * ended without leaving a write in doubt, but it counts only against the tasks that need all of its shards too. Those wait here,
+ * without a thread. Thread-safe.
+ */
+final class WorkerQueue<T extends WorkerQueue.Task>
+{
+    /** The limit of running and stalled tasks together, as a multiple of the number that may run. */
+    static final int THREADS_FACTOR = 8;
+
+    static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final int activeMax;
+    private final NanoClock clock;
+    private final ObjIntConsumer<T> starter;
+    private final List<T> started = new ArrayList<>();
+    private final Map<Set<String>, ArrayDeque<Waiter<T>>> waitersByShards = new HashMap<>();
+    private long lastNumber;
+
+    /** Work for some shards. Its methods are called on any thread. */
+    interface Task
+    {
+        Set<String> shards();
+
+        /** Returns when the task has started, or has last got a response. */
+        long progressNs();
+
+        void onProgress(long nowNs);
+
+        boolean isOverdue();
+    }
+
+    private record Waiter<T>(T task, long number)
+    {
+    }
+
+    /** @param starter hands a task to a worker, and is told how many threads all unfinished tasks need. It must not block. */
+    WorkerQueue(final int activeMax, final NanoClock clock, final ObjIntConsumer<T> starter)
+    {
+        this.activeMax = activeMax;
+        this.clock = clock;
+        this.starter = starter;
+    }
+
+    synchronized void add(final T task)
+    {
+        waitersByShards.computeIfAbsent(task.shards(), (unused) -> new ArrayDeque<>()).add(new Waiter<>(task, ++lastNumber));
+        startWaiters();
+    }
+
+    synchronized void onFinished(final T task)
+    {
+        started.remove(task);
+        startWaiters();
+    }
+
+    /** Removes and returns the waiting tasks that are overdue, and replaces those that have stalled. Call it regularly. */
+    synchronized List<T> sweep()
+    {
+        final List<T> overdue = new ArrayList<>();
+        waitersByShards.values()
+            .forEach((waiters) -> waiters.removeIf((waiter) -> waiter.task().isOverdue() && overdue.add(waiter.task())));
+        waitersByShards.values().removeIf(ArrayDeque::isEmpty);
+        startWaiters();
+        return overdue;
+    }
+
+    /** Returns the tasks that are stalled, or wait for the shards of one that is. */
+    synchronized List<T> stalled()
+    {
+        final long nowNs = clock.nanoTime();
+        final List<T> running = started.stream().filter((task) -> isStalled(task, nowNs)).toList();
+        final List<T> all = new ArrayList<>(running);
+        waitersByShards.forEach((shards, waiters) ->
+        {
+            if (running.stream().anyMatch((task) -> shards.containsAll(task.shards())))
+            {
+                waiters.forEach((waiter) -> all.add(waiter.task()));
+            }
+        });
+
+        return all;
+    }
+
+    private static boolean isStalled(final Task task, final long nowNs)
+    {
+        return nowNs - task.progressNs() >= STALL_NS;
+    }
+
+    private void startWaiters()
+    {
+        final long nowNs = clock.nanoTime();
+        for (T task = takeNext(nowNs); null != task; task = takeNext(nowNs))
+        {
+            task.onProgress(nowNs);
+            started.add(task);
+            starter.accept(task, started.size());
+        }
+    }
+
+    /** Removes and returns the oldest task that may start, or null. */
+    private T takeNext(final long nowNs)
+    {
+        if (waitersByShards.isEmpty() || !mayStart(Set.of(), nowNs))
+        {
+            return null;
+        }
+
+        ArrayDeque<Waiter<T>> oldest = null;
+        for (final Map.Entry<Set<String>, ArrayDeque<Waiter<T>>> each : waitersByShards.entrySet())
+        {
+            final boolean isOlder = null == oldest || each.getValue().element().number() < oldest.element().number();
+            oldest = isOlder && mayStart(each.getKey(), nowNs) ? each.getValue() : oldest;
+        }
+
+        final T task = null == oldest ? null : oldest.remove().task();
+        if (null != task && oldest.isEmpty())
+        {
+            waitersByShards.remove(task.shards());
+        }
+
+        return task;
+    }
+
+    /** Many combinations of shards include an unavailable one, so the last threads are only for tasks with a single shard. */
+    private boolean mayStart(final Set<String> shards, final long nowNs)
+    {
+        int activeCount = 0;
+        int sameShardsCount = 0;
+        for (final T task : started)
+        {
+            activeCount += isStalled(task, nowNs) ? 0 : 1;
+            sameShardsCount += shards.containsAll(task.shards()) ? 1 : 0;
+        }
+
+        return activeCount < activeMax && sameShardsCount < activeMax &&
+            started.size() < activeMax * (shards.size() > 1 ? THREADS_FACTOR - 2 : THREADS_FACTOR);
+    }
+}
