@@ -864,6 +864,22 @@ public final class BelayClient implements AutoCloseable
         public Context clientId(final long id)
         {
             clientId = id;
+            isNewClient = false;
+            return this;
+        }
+
+        /**
+         * Sets a {@linkplain #clientId client id} that no client has ever used, such as one that was just chosen at random. A
+         * market accepts it even where it refuses other unknown ids with {@link RefusalCode#CLIENT_FORGOTTEN}. Pass an id to this
+         * method for one connection only, and to {@link #clientId} afterwards, or a late retry could be stored twice.
+         *
+         * @param id the client id.
+         * @return this context.
+         */
+        public Context newClientId(final long id)
+        {
+            clientId = id;
+            isNewClient = true;
             return this;
         }
 
