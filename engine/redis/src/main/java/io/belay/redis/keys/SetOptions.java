@@ -4,12 +4,15 @@ import io.belay.redis.command.Arguments;
 import io.belay.redis.command.CommandException;
 import java.util.Locale;
 
-/** The options of {@code SET} and {@code GETEX}. An option may be repeated, but not combined with one that contradicts it. */
+/** The options of {@code SET} and {@code GETEX}. None may contradict another, and all but IFEQ may be repeated. */
 final class SetOptions
 {
     boolean onlyIfAbsent;
     boolean onlyIfPresent;
     boolean returnsOldValue;
+
+    /** The value that the key must have, or null. */
+    byte[] expectedValue;
 
     private final Arguments arguments;
     private String expiryOption;
@@ -40,6 +43,7 @@ final class SetOptions
             final boolean isValid = switch (option)
             {
                 case "nx", "xx", "get" -> isSet && options.addCondition(option);
+                case "ifeq" -> isSet && index < arguments.count() && options.expect(index++);
                 case "keepttl" -> isSet && options.setExpiry(option, 0);
                 case "persist" -> !isSet && options.setExpiry(option, 0);
                 case "ex", "px", "exat", "pxat" -> index < arguments.count() && options.setExpiry(option, index++);
@@ -59,7 +63,14 @@ final class SetOptions
         onlyIfAbsent |= "nx".equals(option);
         onlyIfPresent |= "xx".equals(option);
         returnsOldValue |= "get".equals(option);
-        return !(onlyIfAbsent && onlyIfPresent);
+        return onlyIfAbsent ? !onlyIfPresent && null == expectedValue : !onlyIfPresent || null == expectedValue;
+    }
+
+    private boolean expect(final int index)
+    {
+        final boolean isValid = !onlyIfAbsent && !onlyIfPresent && null == expectedValue;
+        expectedValue = arguments.bytes(index);
+        return isValid;
     }
 
     private boolean setExpiry(final String option, final int index)

@@ -34,6 +34,7 @@ final class StringCommands
             new KeyCommand(Syntax.write("msetnx", -3).withKeysEvery(2), (keys, arguments) -> setAll(keys, arguments, true)),
             new KeyCommand(Syntax.write("getset", 3), StringCommands::getSet),
             new KeyCommand(Syntax.write("getdel", 2), StringCommands::getDel),
+            new KeyCommand(Syntax.write("delifeq", 3), StringCommands::deleteIfEqual),
             new KeyCommand(Syntax.write("getex", -2), StringCommands::getEx),
             new KeyCommand(Syntax.write("append", 3), StringCommands::append),
             new KeyCommand(Syntax.write("setrange", 4), StringCommands::setRange));
@@ -82,7 +83,8 @@ final class StringCommands
         final Expiry expiry = options.expiry(Expiry.NEVER, keys.nowMs());
         final Key key = key(arguments);
         final Reply oldValue = options.returnsOldValue ? Reply.bulk(keys.get(key)) : null;
-        final boolean isMet = options.onlyIfAbsent ? !keys.exists(key) : !options.onlyIfPresent || keys.exists(key);
+        final boolean isMet = null != options.expectedValue ? Arrays.equals(options.expectedValue, keys.get(key)) :
+            options.onlyIfAbsent ? !keys.exists(key) : !options.onlyIfPresent || keys.exists(key);
         if (isMet)
         {
             keys.set(key, arguments.bytes(2), expiry);
@@ -136,6 +138,17 @@ final class StringCommands
         }
 
         return Reply.bulk(old);
+    }
+
+    private static Reply deleteIfEqual(final Keyspace keys, final Arguments arguments)
+    {
+        final boolean isEqual = Arrays.equals(arguments.bytes(2), keys.get(key(arguments)));
+        if (isEqual)
+        {
+            keys.delete(key(arguments));
+        }
+
+        return Reply.integer(isEqual ? 1 : 0);
     }
 
     private static Reply getEx(final Keyspace keys, final Arguments arguments)
