@@ -79,6 +79,10 @@ install_test_tools()
     PACKAGES=
     command -v redis-check-rdb >/dev/null || command -v valkey-check-rdb >/dev/null || PACKAGES=redis-tools
     /usr/bin/python3 -c 'import redis' 2>/dev/null || PACKAGES="${PACKAGES:+$PACKAGES }python3-redis"
+    command -v node >/dev/null || PACKAGES="${PACKAGES:+$PACKAGES }nodejs"
+    [ -d /usr/share/nodejs/redis ] || PACKAGES="${PACKAGES:+$PACKAGES }node-redis"
+    command -v gcc >/dev/null && [ -f /usr/include/stdio.h ] || PACKAGES="${PACKAGES:+$PACKAGES }gcc libc6-dev"
+    [ -f /usr/include/hiredis/hiredis.h ] || PACKAGES="${PACKAGES:+$PACKAGES }libhiredis-dev"
     [ -n "$PACKAGES" ] || return 0
 
     if can_install

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class Programs
 {
     /** The interpreter that sees the modules of Debian's packages. */
-    private static final String PYTHON = "/usr/bin/python3";
+    static final String PYTHON = "/usr/bin/python3";
 
     private Programs()
     {
@@ -55,6 +55,12 @@ final class Programs
         {
             return List.of(PYTHON, "-c", new String(source.readAllBytes(), ISO_8859_1), host(gateway), port(gateway));
         }
+    }
+
+    static boolean isOnPath(final String program)
+    {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch((directory) -> Files.isExecutable(Path.of(directory, program)));
     }
 
     static void assumeRedisPy() throws IOException, InterruptedException

@@ -35,7 +35,7 @@ class StreamRetentionTest
         cluster.with("belay.journal.retention.bytes", "4m");
         cluster.startNodes();
         final RespClient client = gateways.connect(gateways.start(GatewayConfigs.ofStreams(cluster, TICKS)));
-        final List<String> ids = new ArrayList<>(List.of(client.run("XADD ticks * data first").text()));
+        final List<String> ids = new ArrayList<>(List.of(client.run("XADD ticks IDMP desk 1 * data first").text()));
         assertEquals(ids, ids(client.run("XREAD STREAMS ticks 0").item(0).item(1)));
 
         // Together the frames exceed what a gateway keeps in memory.
@@ -63,6 +63,8 @@ class StreamRetentionTest
             assertEquals(oldest.subList(1, 2), ids(reader.run("XREAD COUNT 1 STREAMS ticks " + oldest.get(0)).item(0).item(1)));
             reader.expect("XLEN ticks", ":" + (ids.size() - first));
         }
+
+        fresh.expect("XADD ticks IDMP desk 1 * data first", "$0-0");
 
         // The first gateway may still have deleted frames in memory.
         final int retained = (int)fresh.run("XLEN ticks").number();

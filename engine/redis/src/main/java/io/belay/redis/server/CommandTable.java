@@ -24,6 +24,9 @@ final class CommandTable
         "expire", "pexpire", "expireat", "pexpireat");
 
     private static final Set<String> LONG_REPLIES = Set.of("mget", "keys", "scan");
+    private static final Set<String> SCRIPT_COMMANDS =
+        Set.of("eval", "eval_ro", "evalsha", "evalsha_ro", "script", "fcall", "fcall_ro");
+
     private static final int QUOTED_ARGUMENTS_LENGTH = 128;
 
     private final Map<String, Command> commands = new HashMap<>();
@@ -34,11 +37,14 @@ final class CommandTable
         ConnectionCommands.all().forEach(this::add);
         ServerCommands.all().forEach(this::add);
         add(new Command.OnStreams(new Syntax("xadd", -5, true, 1, 1), streams::add));
+        add(new Command.OnStreams(Syntax.write("xproducer", 2), streams::newProducer));
         add(new Command.OnStreams(Syntax.read("xrange", -4), streams::range));
         add(new Command.OnStreams(Syntax.of("xread", -4), streams::read));
         add(new Command.OnStreams(Syntax.read("xlen", 2), streams::length));
         add(new Command.OnStreams(Syntax.of("xinfo", -2), streams::info));
         refusals.put("cluster", "ERR This instance has cluster support disabled");
+        SCRIPT_COMMANDS.forEach((name) -> refusals.put(name, "ERR unknown command '" + name + "': Belay runs no Lua scripts. " +
+            "Use SET IFEQ, DELIFEQ or WATCH, as in the section 'Locks and counters without scripts' of manual/guides/redis.md"));
 
         final List<Command> onKeys = new ArrayList<>(List.of(
             new Command.Watch(Syntax.read("watch", -2).withKeysEvery(1)),

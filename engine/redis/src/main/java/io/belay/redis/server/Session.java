@@ -11,6 +11,7 @@ import io.belay.redis.keys.WatchedKeys;
 import io.belay.redis.resp.Reply;
 import io.belay.redis.resp.RequestParser;
 import io.belay.redis.store.Lane;
+import io.belay.redis.streams.StreamCommands;
 import java.util.Set;
 
 /** The state that a client's commands have set, and the checks that each command passes. Only the network thread uses it. */
@@ -228,7 +229,7 @@ final class Session
         }
 
         // A market keeps the order of its frames, and the lane that of the operations on the store.
-        final Object order = command instanceof Command.OnStreams ? arguments.text(1) : lane;
+        final Object order = command instanceof Command.OnStreams ? StreamCommands.orderOf(arguments) : lane;
         final int weight = isPlainSet(command, arguments) ? 1 : connection.weightOf(command);
         if (!connection.mayStart(order, weight))
         {

@@ -113,16 +113,20 @@ final class JournalReads implements WorkerPool.Resource
         }
     }
 
-    /** Returns a frame that has just been committed, and which the node may not have yet. */
-    StreamEntry committedEntryAt(final String market, final long txid)
+    /** Returns the id of a committed frame, which the node may not have yet, or 0 if retention has deleted the frame. */
+    long committedIdAt(final String market, final long txid)
     {
         final StreamEntry entry = entryAt(market, txid);
-        if (null == entry)
+        if (null == entry && 1 == txid)
         {
-            throw new UnavailableException("the node does not have the frame");
+            final StreamEntry oldest = oldest(market);
+            if (null == oldest || 1 == oldest.txid)
+            {
+                throw new UnavailableException("the node does not have the frame");
+            }
         }
 
-        return entry;
+        return null == entry ? 0 : entry.id;
     }
 
     /** Returns a committed frame, or null if retention has deleted it. */

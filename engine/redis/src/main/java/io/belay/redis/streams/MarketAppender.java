@@ -8,7 +8,6 @@ import io.belay.client.RefusalCode;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Inbox;
 import io.belay.redis.command.Job;
-import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -28,10 +27,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class MarketAppender
 {
+    static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final String UNAVAILABLE = "frames cannot be appended";
     private static final int RESEND_BYTES = 4 << 20;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A new frame cannot end the client's wait for outcomes, so that wait is short unless a market is unavailable. */
     private static final long SHORT_WAIT_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -60,8 +60,8 @@ final class MarketAppender
     /** Receives the appends that are committed, and completes their jobs. */
     interface Listener
     {
-        /** @param id the frame's timestamp, or 0 for a resent append, whose timestamp the owner does not keep. */
-        void onCommitted(Job job, String market, long txid, long id);
+        /** @param isRepeated whether an earlier command has stored the frame. */
+        void onCommitted(Job job, String market, Outcome outcome, boolean isRepeated);
     }
 
     private static final class Append
@@ -103,6 +103,19 @@ final class MarketAppender
     void signal()
     {
         inbox.signal();
+    }
+
+    /** Applies the settings that all clients for appends have in common. */
+    static BelayClient.Context configure(final BelayClient.Context context)
+    {
+        return context.clientName("redis-" + ProcessHandle.current().pid()).batchAppends(true)
+            .connectTimeoutNs(CONNECT_TIMEOUT_NS);
+    }
+
+    /** Returns how long to wait for outcomes before looking for new frames. */
+    static long outcomeWaitNs(final long lastOutcomeNs)
+    {
+        return System.nanoTime() - lastOutcomeNs < SHORT_WAITS_NS ? SHORT_WAIT_NS : LONG_WAIT_NS;
     }
 
     private void run()
@@ -147,7 +160,7 @@ final class MarketAppender
         }
         else if (isBusy)
         {
-            client.await(System.nanoTime() - lastOutcomeNs < SHORT_WAITS_NS ? SHORT_WAIT_NS : LONG_WAIT_NS);
+            client.await(outcomeWaitNs(lastOutcomeNs));
         }
         else
         {
@@ -170,9 +183,8 @@ final class MarketAppender
         {
             if (null == client)
             {
-                final BelayClient.Context context = contexts.get().clientName("redis-" + ProcessHandle.current().pid())
-                    .batchAppends(true).resendBufferLength(RESEND_BYTES).outcomeTimeoutNs(runtime.timeoutNs())
-                    .connectTimeoutNs(CONNECT_TIMEOUT_NS).outcomeHandler(this::onOutcome);
+                final BelayClient.Context context = configure(contexts.get()).resendBufferLength(RESEND_BYTES)
+                    .outcomeTimeoutNs(runtime.timeoutNs()).outcomeHandler(this::onOutcome);
                 client = BelayClient.connect(unresolved.isEmpty() ? context : context.clientId(clientId));
                 clientId = client.clientId();
                 isClientIdRefused = false;
@@ -298,9 +310,7 @@ final class MarketAppender
         if (outcome.isDurable())
         {
             problem = "";
-            runtime.add(RedisStatistic.APPENDED_FRAMES, 1);
-            runtime.add(RedisStatistic.SINGLE_NODE_WRITES, 1 == outcome.w() ? 1 : 0);
-            listener.onCommitted(append.job, append.market, outcome.txid(), outcome.hlc());
+            listener.onCommitted(append.job, append.market, outcome, false);
         }
         else if (outcome.isRefused() && !append.isInDoubt)
         {

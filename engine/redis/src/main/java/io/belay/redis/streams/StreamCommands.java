@@ -1,11 +1,13 @@
 package io.belay.redis.streams;
 
 import io.belay.client.BelayClient;
+import io.belay.client.Outcome;
 import io.belay.fanout.ReaderException;
 import io.belay.redis.command.Arguments;
 import io.belay.redis.command.CommandException;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
+import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.WorkerPool;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -26,6 +29,10 @@ public final class StreamCommands
 
     private static final String NO_DELETES = "ERR a market is append-only, and its retention is a setting of the nodes";
     private static final int STREAMS_MAX = 1_024;
+    private static final int IDMP_ARGUMENTS_MIN = 6;
+
+    /** {@link Arguments#text} cuts longer names. */
+    private static final int PRODUCER_BYTES_MAX = 128;
 
     /** Up to this number, each market has a thread and a client of its own, so a market without an owner delays no other. */
     private static final int APPENDERS_MAX = 8;
@@ -41,6 +48,7 @@ public final class StreamCommands
     private final GatewayRuntime runtime;
     private final List<MarketAppender> appenders = new ArrayList<>();
     private final Map<String, MarketAppender> appendersByMarket = new HashMap<>();
+    private final Producers producers;
     private final StreamReader reader;
     private final WorkerPool<JournalReads> idLookups;
 
@@ -57,6 +65,7 @@ public final class StreamCommands
         this.readable = readable;
         this.writable = writable;
         this.runtime = runtime;
+        producers = new Producers(clients, runtime, this::onCommitted);
         idLookups = new WorkerPool<>(runtime, "ids", 1, () -> new JournalReads(source, new CursorCache(), runtime));
         reader = readable.isEmpty() ? null : new StreamReader(source, new CursorCache(), readable, runtime);
         for (final String market : new TreeSet<>(writable))
@@ -74,6 +83,7 @@ public final class StreamCommands
     public void signal()
     {
         appenders.forEach(MarketAppender::signal);
+        producers.signal();
     }
 
     private String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
@@ -103,8 +113,21 @@ public final class StreamCommands
     public void add(final Arguments arguments, final Job job)
     {
         final String market = market(arguments, 1, writable, "--write-markets");
-        final int idIndex = "nomkstream".equals(arguments.word(2)) ? 3 : 2;
+        final int idmpIndex = idmpIndex(arguments);
+        final int afterIdmp = 0 == idmpIndex ? 2 : idmpIndex + 3;
+        if (afterIdmp + 1 >= arguments.count())
+        {
+            throw CommandException.wrongArity("xadd");
+        }
+
+        final int idIndex = "nomkstream".equals(arguments.word(afterIdmp)) ? afterIdmp + 1 : afterIdmp;
         final String id = arguments.word(idIndex);
+        if ("idmpauto".equals(id))
+        {
+            throw new CommandException("ERR IDMPAUTO is not supported: number the frames of a producer from 1, and use " +
+                "XADD " + market + " IDMP PRODUCER NUMBER * data BYTES");
+        }
+
         if ("maxlen".equals(id) || "minid".equals(id))
         {
             throw new CommandException(NO_DELETES);
@@ -127,13 +150,84 @@ public final class StreamCommands
                 "of bytes: XADD " + market + " * data BYTES");
         }
 
-        appendersByMarket.get(market).submit(job, market, arguments.bytes(idIndex + 2));
+        if (0 == idmpIndex)
+        {
+            appendersByMarket.get(market).submit(job, market, arguments.bytes(idIndex + 2));
+        }
+        else
+        {
+            producers.submit(job, new Producer(market, producerName(arguments, idmpIndex + 1)),
+                producerId(arguments, idmpIndex + 2), arguments.bytes(idIndex + 2));
+        }
     }
 
-    /** Runs on the thread of the market's appender. */
-    private void onCommitted(final Job job, final String market, final long txid, final long id)
+    /** Returns the index of the option {@code IDMP} of an {@code XADD}, or 0. */
+    private static int idmpIndex(final Arguments arguments)
     {
-        acknowledged.put(market, new Acknowledged(txid, id));
+        if (arguments.count() < IDMP_ARGUMENTS_MIN)
+        {
+            return 0;
+        }
+
+        final String first = arguments.word(2);
+        return "idmp".equals(first) ? 2 : "nomkstream".equals(first) && "idmp".equals(arguments.word(3)) ? 3 : 0;
+    }
+
+    /**
+     * Returns a value that is equal for the commands that keep their order if they run at the same time: the appends of one
+     * producer, or those to one market without a producer.
+     */
+    public static Object orderOf(final Arguments arguments)
+    {
+        final int idmpIndex = idmpIndex(arguments);
+        return 0 == idmpIndex ? arguments.text(1) : new Producer(arguments.text(1), arguments.text(idmpIndex + 1));
+    }
+
+    private static String producerName(final Arguments arguments, final int index)
+    {
+        final int length = arguments.bytes(index).length;
+        if (0 == length || length > PRODUCER_BYTES_MAX)
+        {
+            throw new CommandException("ERR the name of a producer must have 1 to " + PRODUCER_BYTES_MAX + " bytes");
+        }
+
+        return arguments.text(index);
+    }
+
+    private static long producerId(final Arguments arguments, final int index)
+    {
+        try
+        {
+            final long id = arguments.integer(index);
+            if (id >= 1)
+            {
+                return id;
+            }
+        }
+        catch (final CommandException ignored)
+        {
+            // The error below says what is valid.
+        }
+
+        throw new CommandException("ERR the id after IDMP is '" + arguments.text(index) + "', but Belay needs the ids of a " +
+            "producer to be 1, 2, 3 and so on");
+    }
+
+    /** Starts {@code XPRODUCER}, which returns a name that even a market that has forgotten clients accepts as new. */
+    public void newProducer(final Arguments arguments, final Job job)
+    {
+        final String market = market(arguments, 1, writable, "--write-markets");
+        producers.submit(job, new Producer(market, UUID.randomUUID().toString()), 0, null);
+    }
+
+    /** Runs on the thread of an appender. The outcome of a resent append has no timestamp. */
+    private void onCommitted(final Job job, final String market, final Outcome outcome, final boolean isRepeated)
+    {
+        final long txid = outcome.txid();
+        final long id = outcome.hlc();
+        runtime.add(RedisStatistic.APPENDED_FRAMES, isRepeated ? 0 : 1);
+        runtime.add(RedisStatistic.SINGLE_NODE_WRITES, !isRepeated && 1 == outcome.w() ? 1 : 0);
+        acknowledged.merge(market, new Acknowledged(outcome.epoch(), txid, id), Acknowledged::orLater);
         if (0 != id)
         {
             job.complete(Reply.bulk(StreamIds.text(id)));
@@ -141,23 +235,37 @@ public final class StreamCommands
         else
         {
             final long deadlineNs = System.nanoTime() + runtime.timeoutNs();
-            idLookups.execute((journal) -> lookUpId(journal, job, market, txid, deadlineNs));
+            idLookups.execute((journal) -> lookUpId(journal, job, market, txid, deadlineNs, isRepeated));
         }
     }
 
-    private static void lookUpId(
-        final JournalReads journal, final Job job, final String market, final long txid, final long deadlineNs)
+    private void lookUpId(
+        final JournalReads journal,
+        final Job job,
+        final String market,
+        final long txid,
+        final long deadlineNs,
+        final boolean isRepeated)
     {
         final String committed = "an XADD is committed as txid " + txid + " of market '" + market + "', but its id is unknown: ";
         try
         {
-            final StreamEntry entry = journal.retrying(() -> job.requester().isGone() || System.nanoTime() - deadlineNs >= 0,
-                () -> journal.committedEntryAt(market, txid));
-            job.complete(Reply.bulk(StreamIds.text(entry.id)));
+            final long id = journal.retrying(() -> job.requester().isGone() || System.nanoTime() - deadlineNs >= 0,
+                () -> journal.committedIdAt(market, txid));
+            job.complete(Reply.bulk(StreamIds.text(id)));
         }
         catch (final ReaderException | UnavailableException ex)
         {
-            job.abandon(committed + ex.getMessage());
+            if (isRepeated)
+            {
+                // A producer that lost its connection would repeat the frame for ever.
+                runtime.warn("a repeated XADD was answered with the id 0-0", committed + ex.getMessage());
+                job.complete(Reply.bulk(StreamIds.text(0)));
+            }
+            else
+            {
+                job.abandon(committed + ex.getMessage());
+            }
         }
     }
 
