@@ -173,7 +173,7 @@ final class ProducerAppender
         isRetryInFlight = false;
     }
 
-    /** Returns whether the client is that of the request's producer. Connecting is costly for the node, so its rate is limited. */
+    /** Returns whether the client is that of the request's producer. Connecting is costly, so its rate is limited. */
     private boolean connect(final Request request)
     {
         if (null != client)

@@ -169,8 +169,9 @@ public final class StreamCommands
             return 0;
         }
 
-        final String first = arguments.word(2);
-        return "idmp".equals(first) ? 2 : "nomkstream".equals(first) && "idmp".equals(arguments.word(3)) ? 3 : 0;
+        final String first = arguments.text(2);
+        return "IDMP".equalsIgnoreCase(first) ? 2 :
+            "NOMKSTREAM".equalsIgnoreCase(first) && "IDMP".equalsIgnoreCase(arguments.text(3)) ? 3 : 0;
     }
 
     /**
