@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code XADD} with {@code IDMP}. The markets are shared, so each test has its own producer and reads from its own id. */
 class ProducersTest
@@ -141,9 +143,11 @@ class ProducersTest
         assertEquals(numbers(5_002), stored());
     }
 
-    @Test
-    void shouldKeepProducersAndMarketsApartAndTheCommandsOfAConnectionInOrder()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepProducersAndMarketsApartAndTheCommandsOfAConnectionInOrder(final boolean isOrderPerMarket)
     {
+        connect(gateways.start(GatewayConfigs.ofStreams(gateways.cluster(), TICKS, ORDERS).orderPerMarket(isOrderPerMarket)));
         final String other = client.run("XPRODUCER ticks").text();
         assertNotEquals(other, client.run("XPRODUCER ticks").text());
 

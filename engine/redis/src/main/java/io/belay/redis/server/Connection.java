@@ -8,10 +8,13 @@ import io.belay.redis.command.Requester;
 import io.belay.redis.keys.Keyspace;
 import io.belay.redis.resp.MalformedRequestException;
 import io.belay.redis.resp.Reply;
+import io.belay.redis.streams.StreamCommands;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -62,6 +65,8 @@ final class Connection
     private Transport transport;
     private SelectionKey key;
     private State state = State.OPEN;
+    /** The queue that each market has used since no command was in flight. */
+    private final Map<Object, Object> orderByMarket = new HashMap<>();
     private Object inFlightOrder;
     private int inFlightWeight;
     private long inFlightBytes;
@@ -296,8 +301,16 @@ final class Connection
      */
     boolean mayStart(final Object order, final int weight)
     {
-        return 0 == inFlightWeight || ((order.equals(inFlightOrder) || server.settings.isOrderPerMarket()) &&
-            inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
+        return 0 == inFlightWeight ||
+            (keepsOrder(order) && inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
+    }
+
+    /** One market has several queues: one for each producer, and one for the appends without a producer. */
+    private boolean keepsOrder(final Object order)
+    {
+        return order.equals(inFlightOrder) ||
+            (server.settings.isOrderPerMarket() &&
+                order.equals(orderByMarket.getOrDefault(StreamCommands.marketOf(order), order)));
     }
 
     /** Starts the current request, unless the starter throws. Its job supplies the reply. */
@@ -308,6 +321,16 @@ final class Connection
         command.hasStartedInTime = server.nowNs - sinceNs < runtime.timeoutNs();
         server.admit(new Job(command, session.isResp3, runtime, sinceNs), starter);
         command.slot = replies.reserve();
+        if (server.settings.isOrderPerMarket())
+        {
+            if (0 == inFlightWeight)
+            {
+                orderByMarket.clear();
+            }
+
+            orderByMarket.put(StreamCommands.marketOf(order), order);
+        }
+
         inFlightOrder = order;
         inFlightWeight += weight;
         inFlightBytes += bytes;

@@ -184,6 +184,12 @@ public final class StreamCommands
         return 0 == idmpIndex ? arguments.text(1) : new Producer(arguments.text(1), arguments.text(idmpIndex + 1));
     }
 
+    /** Returns the name of the market for a result of {@link #orderOf}, and any other value unchanged. */
+    public static Object marketOf(final Object order)
+    {
+        return order instanceof Producer producer ? producer.market() : order;
+    }
+
     private static String producerName(final Arguments arguments, final int index)
     {
         final int length = arguments.bytes(index).length;
