@@ -1,5 +1,6 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.RangeTable;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.kv.wire.UnroutableRanges;
 import io.belay.sbe.kv.RangeStep;
@@ -105,7 +106,28 @@ final class RangeTransfer
             copyChanges(changes, fence());
         }
 
+        markCopyComplete();
+
         return require(step(source, RangeStep.RELEASE, 0, destination.name, null), source).timestamp();
+    }
+
+    /** The mark is in the same log as the imports, so a destination that loses some of them also loses the mark. */
+    private void markCopyComplete()
+    {
+        final ControlFrames.Frame mark =
+            ControlFrames.step(RangeStep.CANCEL, StoreFormat.copiedMark(transfer), range, transfer, source.name, null);
+        require(connection.call(destination, (commands) -> commands.addFrame(mark)), destination);
+    }
+
+    private void requireCompleteCopy()
+    {
+        final RangeTable table = RangeTable.decode(connection.withLock(
+            () -> ShardQueries.inspect(connection, destination, ReadSubject.RANGES, ReadMode.CURRENT)).record());
+        if (null == table || table.hasIncompleteCopy(transfer))
+        {
+            throw new StoreException(Result.ABORTED, "shard '" + destination.market() + "' may lack some of the keys " + range +
+                ", which shard '" + source.market() + "' has released: run 'belay kv shards --check --repair'");
+        }
     }
 
     /** A spare market has no replica until its first frame, which makes each of its nodes open one. */
@@ -243,7 +265,8 @@ final class RangeTransfer
      *
      * @param releasedAt the result of {@link #run}, or 0 if that is not known.
      * @return whether the range has moved.
-     * @throws StoreException if a shard is unavailable, so that the transfer must be settled later.
+     * @throws StoreException if a shard is unavailable, so that the transfer must be settled later, or if the
+     *                        released range has no complete copy, which takes a repair.
      */
     boolean settle(final long releasedAt)
     {
@@ -252,6 +275,11 @@ final class RangeTransfer
             final Answer cancel = 0 != releasedAt ? null : step(source, RangeStep.CANCEL, 0, destination.name, null);
             if (null == cancel || Result.CONFLICT == cancel.result())
             {
+                if (null != cancel)
+                {
+                    requireCompleteCopy();
+                }
+
                 require(step(destination, RangeStep.ACQUIRE, null == cancel ? releasedAt : cancel.timestamp(), source.name, null),
                     destination);
 

@@ -125,8 +125,9 @@ final class ShardDiagnosis
 
         final Holding source = holdingsOf(move.source(), move.range()).get(0);
         final List<Holding> destination = holdingsOf(move.destination(), move.range());
-        final boolean canAcquire = destination.stream().allMatch((holding) -> transfer == holding.transfer() &&
-            (Status.INCOMING == holding.status() || Status.HELD == holding.status()));
+        final boolean canAcquire = 0 != transfer && destination.stream().allMatch((holding) -> transfer == holding.transfer() &&
+            (Status.INCOMING == holding.status() || Status.HELD == holding.status())) &&
+            !inventory.shards().get(move.destination()).table().hasIncompleteCopy(transfer);
 
         return 0 != transfer && transfer == source.transfer() && 0 != source.until() && !canAcquire ? move.destination() : null;
     }

@@ -115,6 +115,9 @@ class ShardDiagnosisTest
             1, List.of(new RangeMove(MOVED, "one", "two")), null, new ShardOperation.Progress(1, 2, 1, 0)));
         assertFindings("CHANGE_IN_PROGRESS one");
         set("two", INCOMING);
+        assertFindings("STUCK_CHANGE two", "NO_HOLDER one", "ORPHANED_IMPORT two");
+        shards.put("two", new ShardInventory.Shard(new RangeTable(2, StoreFormat.copiedMark(2),
+            shards.get("two").table().holdings()), UnroutableRanges.NONE, List.of(), true));
         assertFindings("CHANGE_IN_PROGRESS one");
 
         shards.remove("two");

@@ -18,6 +18,13 @@ public record RangeTable(long version, long lastTransfer, RangeMap<Holding> hold
         return 1 == holdings.size() && Holding.ORIGINAL.equals(holdings.value(0));
     }
 
+    /** Returns whether the shard is receiving a range in a transfer whose copy is not marked as complete. */
+    public boolean hasIncompleteCopy(final long transfer)
+    {
+        return StoreFormat.copiedMark(transfer) != lastTransfer && holdings.values().stream()
+            .anyMatch((holding) -> Holding.Status.INCOMING == holding.status() && transfer == holding.transfer());
+    }
+
     public byte[] encode()
     {
         return Records.encode(this, (table, out) ->

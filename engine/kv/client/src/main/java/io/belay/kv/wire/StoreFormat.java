@@ -47,6 +47,15 @@ public final class StoreFormat
     {
     }
 
+    /**
+     * Returns the number that marks the copy of a transfer as complete. No transfer has it. A CANCEL with this number, and with
+     * the transfer as its timestamp, only makes it the last transfer of the destination, which then accepts no more imports.
+     */
+    public static long copiedMark(final long transfer)
+    {
+        return transfer + 1;
+    }
+
     /** Derives a client's session id from a random number. It is above all ids that release 4599dc31 chooses. */
     public static long sessionOf(final long random)
     {
