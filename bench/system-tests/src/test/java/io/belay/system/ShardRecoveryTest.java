@@ -5,6 +5,7 @@ import static io.belay.fixture.Cluster.BETA;
 import static io.belay.fixture.Cluster.STORE;
 import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.Commands.jsonValue;
 import static io.belay.fixture.StoreCalls.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.cli.kv.ShardCheckReport;
+import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import io.belay.fixture.StoreCalls;
@@ -20,10 +22,15 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.ShardFinding.Kind;
+import io.belay.kv.wire.MapProgress;
+import io.belay.sbe.kv.KvCommitDecoder;
 import io.belay.sbe.kv.KvImportDecoder;
+import io.belay.sbe.kv.KvMapDecoder;
 import io.belay.sbe.kv.KvRangeStepDecoder;
+import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.transport.Await;
 import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,7 +89,14 @@ class ShardRecoveryTest
     }
 
     /** Backs up all markets, destroys the site, and rebuilds it with the given markets ending early. */
-    private void rebuild(final Map<String, Long> lastTxids)
+    private CommandRun rebuild(final Map<String, Long> lastTxids)
+    {
+        backUpAndDestroy();
+
+        return restore(lastTxids.entrySet().stream().map((end) -> end.getKey() + "=txid:" + end.getValue()).toList());
+    }
+
+    private void backUpAndDestroy()
     {
         cluster.stores().closeClients();
         List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
@@ -91,12 +105,18 @@ class ShardRecoveryTest
         final Supplier<CommandRun> check = () -> belay("files", "check", "--from", cold, "--config", cluster.file(ALPHA));
         Await.until("the backup is complete although a market is unused", () -> 0 == check.get().code(), check::get);
         cluster.destroySite();
+    }
 
+    private CommandRun restore(final List<String> ends)
+    {
         final List<Object> args = new ArrayList<>(List.of("rebuild", cluster.directoryOf(ALPHA), "--from", cold,
             "--config", cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
-        lastTxids.forEach((market, txid) -> args.addAll(List.of("--to", market + "=txid:" + txid)));
-        expect(0, "", belay(args.toArray()));
+        ends.forEach((end) -> args.addAll(List.of("--to", end)));
+        final CommandRun run = belay(args.toArray());
+        expect(0, "", run);
         cluster.startAll();
+
+        return run;
     }
 
     private static String report(final BelayStore store, final boolean repairs, final boolean isJson, final int status)
@@ -161,6 +181,86 @@ class ShardRecoveryTest
             cluster.stores().connect(STORE).scan(Range.all()).stream().map((item) ->
                 item.keyText() + "=" + item.text()).toList().toString());
         assertEquals(List.of(), findings(store));
+    }
+
+    @Test
+    void shouldEndTheMarketsWhereEveryTransactionIsWhole() throws IOException
+    {
+        final BelayStore before = cluster.stores().connect(STORE);
+        StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
+        before.scan(Range.all());
+        final BackgroundCommand uploader = cluster.files().start(ALPHA);
+        final long resolved = frames("second").size();
+        Await.until("the first transaction is uploaded", () ->
+        {
+            final CommandRun run = belay("files", "check", "--from", cold, "--market", "second", "--format", "json");
+            return 0 == run.code() && Long.parseLong(jsonValue(run.out(), "lastTxid")) >= resolved;
+        });
+        uploader.close();
+        final Path second = cold.resolve(MarketId.toHex(MarketId.of("second")));
+        final Path earlier = Files.move(second, directory.resolve("earlier"));
+        before.put("y", "alone");
+        before.commit(new Batch().put("a", "2").put("n", "2").put("x", "2"));
+        before.scan(Range.all());
+        final long commit = txidOfLast(STORE, KvCommitDecoder.TEMPLATE_ID);
+        backUpAndDestroy();
+        Files.move(second, directory.resolve("later"));
+        Files.move(earlier, second);
+
+        expect(0, "ok " + STORE + " firstTxid=1 lastTxid=" + (commit - 1) + " ",
+            belay("files", "check", "--from", cold, "--config", cluster.file(ALPHA)));
+        expect(0, "omitted " + STORE + " store=" + STORE + " firstTxid=" + commit + " ", restore(List.of()));
+
+        final BelayStore store = cluster.stores().connect(STORE);
+        assertEquals("[a=1, n=1, x=1, y=alone]", store.scan(Range.all()).toString());
+        assertEquals(List.of(), findings(store));
+
+        final long epoch = Entry.epoch(new UnsafeBuffer(frames(STORE).get(0).message()), 0);
+        backUpAndDestroy();
+        final CommandRun abandoned = belay("rebuild", directory.resolve("none"), "--from", cold, "--dry-run", "--market", STORE,
+            "--history", STORE + "=" + epoch, "--to", "txid:" + commit);
+        expect(0, "endTxid=" + commit + " ", abandoned);
+    }
+
+    @Test
+    void shouldReportTxidsThatBreakATransactionAndNotAcquireAnIncompleteCopy()
+    {
+        final BelayStore before = cluster.stores().connect(STORE);
+        StoreCalls.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        before.commit(new Batch().put("a", "1").put("n", "1").put("x", "1"));
+        StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        before.commit(new Batch().put("n", "2").put("y", "2"));
+        before.scan(Range.all());
+        final long transferInMap = frames(STORE).stream().filter((frame) -> isMoving(frame.bytes()))
+            .mapToLong(JournalContent.Item::txid).max().orElseThrow();
+
+        final CommandRun run =
+            rebuild(Map.of(STORE, transferInMap, "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID) - 1));
+
+        assertTrue(run.err().contains("store '" + STORE + "' is inconsistent at these txids"), run::err);
+        final BelayStore store = cluster.stores().connect(STORE);
+        final long version = store.shards().map().version();
+        Await.until("a mover has tried twice", () -> store.shards().map().version() >= version + 2);
+        assertTrue(findings(store).contains("STUCK_CHANGE third -"), () -> findings(store).toString());
+        expect(1, "BROKEN_TRANSACTIONS", belay("kv", "shards", "--repair", "--config", cluster.file(ALPHA)));
+        assertEquals("[a=1, n=2, x=1]", store.scan(Range.all()).toString());
+    }
+
+    private static boolean isMoving(final byte[] payload)
+    {
+        final UnsafeBuffer frame = new UnsafeBuffer(payload);
+        if (KvMapDecoder.TEMPLATE_ID != Entry.templateId(frame, 0))
+        {
+            return false;
+        }
+
+        final KvMapDecoder decoder = new KvMapDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
+        final byte[] map = new byte[decoder.shardMapLength()];
+        decoder.getShardMap(map, 0, map.length);
+
+        return 0 != MapProgress.decode(map).transfer();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.belay.files;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -20,10 +21,18 @@ import io.belay.support.api.Internal;
  * @param directory the node's data directory.
  * @param owned     supplies the names of the markets that the node currently owns.
  * @param status    supplies the current status of the node's markets, by name.
+ * @param stores    the markets of each sharded store.
  */
 @Internal
-public record BackedUpNode(Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status)
+public record BackedUpNode(
+    Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status, List<List<String>> stores)
 {
+    /** Describes a node without sharded stores. */
+    public BackedUpNode(final Path directory, final Supplier<Set<String>> owned, final Supplier<Map<String, MarketStatus>> status)
+    {
+        this(directory, owned, status, List.of());
+    }
+
     /**
      * The status that the node reports for a market.
      *

@@ -25,6 +25,7 @@ final class ColdWriter implements AutoCloseable
     private static final int NAMED_MARKETS_MAX = 10;
 
     private final ColdContext context;
+    private final StoreRecoveryPoints storePoints;
     private final PublishedFilesBackup filesBackup;
     private final SegmentStore checkStore;
     private final List<SupervisedWorker> workers;
@@ -46,6 +47,7 @@ final class ColdWriter implements AutoCloseable
         IoUtil.delete(new FilesDirectory(config.directory()).spools().toFile(), true);
         context = new ColdContext(
             config, node, driverDirectory, rateLimiter, new BackupState(), Loggers.prefixed("cold tier: ", log));
+        storePoints = new StoreRecoveryPoints(node.stores());
         this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
         workers = List.of(
@@ -85,6 +87,7 @@ final class ColdWriter implements AutoCloseable
         final long nowMs = System.currentTimeMillis();
         final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, nodeStatus());
         points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, filesBackup.status()));
+        storePoints.holdBack(points);
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
             new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().intervalNs()), isRunning,

@@ -2,7 +2,9 @@ package io.belay.cli.common;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -151,6 +153,23 @@ public final class FilesSettings
     }
 
     /**
+     * @return the markets of each key-value store that has several. The other settings of the stores need not be valid.
+     */
+    public Map<String, List<String>> shardedStores()
+    {
+        final Map<String, List<String>> stores = new TreeMap<>();
+        for (final String store : settings.between("belay.kv.", ".markets"))
+        {
+            final String text = settings.text("belay.kv." + store + ".markets", "");
+            stores.put(store, Stream.of(text.split(",", -1)).map(String::strip).filter(MarketId::isName).toList());
+        }
+
+        stores.values().removeIf((markets) -> markets.size() < 2);
+
+        return stores;
+    }
+
+    /**
      * @return the local node, or null if this machine has none.
      */
     public BackedUpNode localNode()
@@ -169,7 +188,8 @@ public final class FilesSettings
             () -> rows.get().filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()),
             () -> rows.get().collect(
                 Collectors.toMap(NodeStatus.Market::name,
-                (row) -> new BackedUpNode.MarketStatus(row.epoch(), row.committedTxid()))));
+                (row) -> new BackedUpNode.MarketStatus(row.epoch(), row.committedTxid()))),
+            List.copyOf(shardedStores().values()));
     }
 
     /**

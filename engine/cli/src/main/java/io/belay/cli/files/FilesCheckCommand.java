@@ -22,9 +22,13 @@ import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
 import io.belay.clock.Hlc;
 import io.belay.files.PublishedFilesCheck;
+import io.belay.files.cold.HistoryChoice;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
+import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.ObjectCheck;
+import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.RebuildPlan;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
@@ -92,6 +96,8 @@ final class FilesCheckCommand implements Callable<Integer>
     private final Map<String, Long> counts = new LinkedHashMap<>();
     /** The markets that were reported as corrupt, or as anything but {@code ok}. */
     private final Set<String> unreadable = new HashSet<>();
+    /** Where a rebuild would end the markets of the sharded stores. */
+    private final Map<String, MarketPlan.Point> storePoints = new HashMap<>();
     private Line line;
     private Progress progress;
     private long checkedBytes;
@@ -116,6 +122,7 @@ final class FilesCheckCommand implements Callable<Integer>
         try (SegmentStore store = files.coldTier(location).open())
         {
             store.init();
+            findStorePoints(store, files.shardedStores());
             checkAll(store, markets.isEmpty() ? files.configuredMarkets() : markets);
             if (markets.isEmpty() || markets.contains(filesMarket))
             {
@@ -131,6 +138,34 @@ final class FilesCheckCommand implements Callable<Integer>
         return counts.get("corrupt") > 0 ? ExitCodes.CORRUPTION : counts.get("unknown") > 0 ? ExitCodes.PRECONDITION :
             Stream.of("broken", "conflict", "gaps", "missingFiles").anyMatch((name) -> counts.get(name) > 0) ?
             ExitCodes.NEGATIVE : ExitCodes.OK;
+    }
+
+    /** Plans a rebuild of the stores. An unused spare market need not be in the cold tier. */
+    private void findStorePoints(final SegmentStore store, final Map<String, List<String>> stores) throws IOException
+    {
+        stores.values().removeIf((shards) -> !markets.isEmpty() && shards.stream().noneMatch(markets::contains));
+        if (stores.isEmpty())
+        {
+            return;
+        }
+
+        final List<String> shards = stores.values().stream().flatMap(List::stream).toList();
+        final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(shards, List.of(), List.of(),
+            (market) -> new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false), (market) -> HistoryChoice.NONE), true);
+        plan.markets().keySet().removeIf(plan::isEmpty);
+        for (final StorePoint point : StorePoint.applyTo(plan, stores, (market) -> false))
+        {
+            for (final String market : point.plannedTxids().keySet())
+            {
+                if (!plan.refused().contains(market))
+                {
+                    storePoints.put(market, plan.markets().get(market).plan().last());
+                }
+            }
+        }
+
+        plan.refused().forEach((market) -> spec.commandLine().getErr().println("belay: WARNING the store of market '" + market +
+            "' has no known consistent point, and its markets may end earlier: see 'belay rebuild --dry-run'"));
     }
 
     private void checkAll(final SegmentStore store, final List<String> expected) throws IOException
@@ -330,8 +365,9 @@ final class FilesCheckCommand implements Callable<Integer>
         if (RecoveryPoint.State.OK == point.state())
         {
             line.number("firstTxid", firstTxid);
-            line.number("lastTxid", point.txid());
-            line.word("lastTime", HlcText.instant(Hlc.of(point.timeMs(), 0)));
+            final MarketPlan.Point inStore = storePoints.get(market);
+            line.number("lastTxid", null == inStore ? point.txid() : inStore.txid());
+            line.word("lastTime", HlcText.instant(null == inStore ? Hlc.of(point.timeMs(), 0) : inStore.hlc()));
         }
         else
         {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesSettings;
+import io.belay.cli.common.InconsistentStores;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
@@ -61,6 +62,9 @@ import picocli.CommandLine.Spec;
         "Restores markets and their snapshots from a cold tier into a new node directory, after printing a plan. Use it for " +
             "disaster recovery, when both replicas are lost. Every market in the cold tier or in belay.markets must be either " +
             "rebuilt or explicitly left out. If the rebuild is interrupted, run it again to resume.",
+        "",
+        "The markets of a key-value store in belay.kv.NAME.markets end at the newest point at which every transaction and move " +
+            "is whole or absent, unless --to gives one of them a txid.",
         "",
         "By default the result is only for reading, with 'belay verify', 'diff' and 'replay'. With --accept-loss or " +
             "--rehearsal, a node that starts on it accepts appends at W=1. Its standby then catches up from an empty directory."},
@@ -148,6 +152,7 @@ public final class RebuildCommand implements Callable<Integer>
     private Settings settings;
     private int cycleBytes;
     private List<String> configured;
+    private Map<String, List<String>> stores;
     private RebuildReport report;
     private Map<String, String> toByMarket;
     private final Map<String, RebuildGoal> goals = new TreeMap<>();
@@ -174,6 +179,7 @@ public final class RebuildCommand implements Callable<Integer>
         cycleBytes = NodeConfig.cycleBytes(settings);
         final FilesSettings files = new FilesSettings(settings);
         configured = files.configuredMarkets();
+        stores = files.shardedStores();
         report = new RebuildReport(spec.commandLine(), format.newLine(), (market) -> valueFor(toByMarket, market));
         if (!isDryRun)
         {
@@ -283,8 +289,10 @@ public final class RebuildCommand implements Callable<Integer>
         store.init();
         final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
             markets, excluded, configured, (market) -> valueFor(goals, market), (market) -> valueFor(choices, market)),
-            acceptsLoss);
+            acceptsLoss || !stores.isEmpty());
         checkOptions(plan);
+        final List<StorePoint> points =
+            StorePoint.applyTo(plan, stores, (market) -> RebuildGoal.ALL != valueFor(goals, market).txid());
         report.plan(plan, configured, acceptsLoss);
         if (!plan.refused().isEmpty())
         {
@@ -295,6 +303,12 @@ public final class RebuildCommand implements Callable<Integer>
         }
 
         checkComplete(plan);
+        points.forEach(report::store);
+        if (configured.isEmpty() && stores.isEmpty() && acceptsLoss && plan.markets().size() > 1)
+        {
+            report.unknownStores();
+        }
+
         checkAnnouncedFiles(store, plan.markets().get(settings.text(FilesKeys.MARKET, "")));
         if (acceptsLoss && !isRehearsal)
         {
@@ -308,6 +322,13 @@ public final class RebuildCommand implements Callable<Integer>
         else
         {
             write(plan);
+            for (final StorePoint point : points)
+            {
+                if (point.breaksTransactions())
+                {
+                    InconsistentStores.mark(directory, point.store);
+                }
+            }
         }
 
         return ExitCodes.OK;

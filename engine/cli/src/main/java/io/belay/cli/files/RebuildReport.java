@@ -22,8 +22,11 @@ import io.belay.files.pull.Announcement;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.HlcText;
+import io.belay.kv.backup.StoreCut;
 import io.belay.support.text.Line;
 import picocli.CommandLine;
+
+import static java.util.stream.Collectors.joining;
 
 /** The output of {@code belay rebuild}: records on standard output, and messages for the operator on standard error. */
 final class RebuildReport
@@ -160,6 +163,54 @@ final class RebuildReport
                 warn("WARNING market '" + market.name() + "' is rebuilt without a corrupt object: " + corruption.getMessage());
             }
         }
+    }
+
+    /** Reports what is left out to keep a store consistent, or else why it may not be. */
+    void store(final StorePoint point)
+    {
+        final String store = "store '" + point.store + "'";
+        if (point.isApplied())
+        {
+            point.stops().forEach((market, stop) -> leftOut(point, market, stop));
+        }
+        else if (!point.stops().isEmpty())
+        {
+            warn("WARNING " + store + " is inconsistent at these txids: " + point.stops().entrySet().stream()
+                .map((stop) -> "market '" + stop.getKey() + "' has " + describe(stop.getValue())).collect(joining("; ")) +
+                ". The newest consistent point before them is " + point.plannedTxids().keySet().stream()
+                .map((market) -> "--to " + market + "=txid:" + point.txidOf(market)).collect(joining(" ")));
+        }
+
+        warnAboutMarkets("WARNING " + store + " may be inconsistent without ", point.omitted(), "");
+        if (point.lacksOverlap())
+        {
+            warn("WARNING " + store + " may be inconsistent: the cold tier lacks frames from the last minutes before its end, " +
+                "and the transactions and moves in a snapshot cannot be checked");
+        }
+    }
+
+    private void leftOut(final StorePoint point, final String market, final StoreCut.Stop stop)
+    {
+        final long lastTxid = point.plannedTxids().get(market);
+        begin("omitted", market);
+        line.word("store", point.store);
+        line.number("firstTxid", stop.txid());
+        line.number("lastTxid", lastTxid);
+        line.word("firstTime", HlcText.instant(stop.hlc()));
+        print();
+        warn("market '" + market + "' ends early to keep store '" + point.store + "' consistent: it has " + describe(stop) +
+            ". Txids " + stop.txid() + " to " + lastTxid + " are left out, and stay in the cold tier");
+    }
+
+    private static String describe(final StoreCut.Stop stop)
+    {
+        return stop.subject() + " at txid " + stop.txid() + " whose part in market '" + stop.other() + "' is missing";
+    }
+
+    void unknownStores()
+    {
+        warn("if several of these markets belong to one key-value store, pass the configuration: without " +
+            "belay.kv.NAME.markets they do not end at a consistent point");
     }
 
     void missingFiles(final List<Announcement> files)

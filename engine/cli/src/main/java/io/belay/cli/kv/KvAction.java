@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +26,7 @@ import io.belay.kv.StoreException;
 import io.belay.kv.Timestamps;
 import io.belay.kv.wire.Keys;
 import io.belay.node.ConfigException;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
 import io.belay.support.text.Line;
@@ -161,6 +163,14 @@ abstract class KvAction implements Callable<Integer>
             warn("The command could not be saved for 'belay kv resend' (" + ex.getMessage() + "): read its keys to find out " +
                 "whether it was applied");
         }
+    }
+
+    /** Returns the directory of this machine's node, if the configuration has one. */
+    Optional<Path> nodeDirectory()
+    {
+        final Settings settings = options.settings(true, linkOptions.defines(false));
+
+        return settings.has("belay.dir") ? Optional.of(settings.path("belay.dir")) : Optional.empty();
     }
 
     private BelayStore.Context context()

@@ -3,12 +3,14 @@ package io.belay.cli.kv;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.belay.cli.common.CompactNumbers;
+import io.belay.cli.common.InconsistentStores;
 import io.belay.kv.PartitionRule;
 import io.belay.kv.ShardMap;
 import io.belay.kv.ShardRange;
@@ -61,7 +63,9 @@ final class KvShards extends KvShardAction
                 throw new ParameterException(spec.commandLine(), "--check and --repair cover the whole store, so omit KEY");
             }
 
-            return (store) -> ShardCheckReport.run(store, repairs, isJson(), spec.commandLine().getOut());
+            return (store) -> ShardCheckReport.run(store, repairs, isJson(), spec.commandLine().getOut(), nodeDirectory()
+                .filter((directory) -> Files.exists(InconsistentStores.file(directory, storeName())))
+                .map((directory) -> InconsistentStores.problem(directory, storeName())).orElse(""));
         }
 
         final byte[] key = null == name ? null : key(name);

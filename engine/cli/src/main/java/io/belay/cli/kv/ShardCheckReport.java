@@ -23,6 +23,8 @@ import io.belay.support.text.Paragraph;
 /** Checks or repairs the shards of a store for {@code belay kv shards --check}, and prints the findings. */
 public final class ShardCheckReport
 {
+    private static final String BROKEN_TRANSACTIONS = "BROKEN_TRANSACTIONS";
+
     private final boolean isJson;
     private final PrintWriter out;
     private final Line line = Format.JSON.newLine();
@@ -44,16 +46,30 @@ public final class ShardCheckReport
      */
     public static int run(final BelayStore store, final boolean repairs, final boolean isJson, final PrintWriter out)
     {
+        return run(store, repairs, isJson, out, "");
+    }
+
+    /** @param brokenTransactions what a rebuild has reported about the store's transactions, or an empty string. */
+    static int run(
+        final BelayStore store, final boolean repairs, final boolean isJson, final PrintWriter out,
+        final String brokenTransactions)
+    {
         final ShardCheckReport report = new ShardCheckReport(isJson, out);
         final List<ShardFinding> remaining =
             repairs ? store.shards().repair(report::onRepaired, report::save) : store.shards().check();
         remaining.forEach((finding) -> report.print(finding, false));
         final boolean isChecked = remaining.stream().noneMatch((finding) -> finding.kind().preventsCheck());
-        report.printSummary(remaining, isChecked);
+        final int problemCount = remaining.size() + (brokenTransactions.isEmpty() ? 0 : 1);
+        if (!brokenTransactions.isEmpty())
+        {
+            report.printBrokenTransactions(brokenTransactions);
+        }
+
+        report.printSummary(remaining, problemCount, isChecked);
 
         if (isChecked)
         {
-            return remaining.isEmpty() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+            return 0 == problemCount ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
 
         return ShardFinding.Kind.UNREACHABLE == remaining.get(0).kind() ? ExitCodes.UNREACHABLE : ExitCodes.PRECONDITION;
@@ -92,6 +108,24 @@ public final class ShardCheckReport
         }
 
         out.flush();
+    }
+
+    private void printBrokenTransactions(final String description)
+    {
+        if (isJson)
+        {
+            line.word("finding", BROKEN_TRANSACTIONS);
+            List.of("shard", "from", "to").forEach((name) -> line.text(name, ""));
+            line.text("description", description);
+            List.of("remedy", "loss").forEach((name) -> line.text(name, ""));
+            List.of("repairable", "repaired").forEach((name) -> line.flag(name, false));
+            out.println(line.take());
+        }
+        else
+        {
+            out.println(BROKEN_TRANSACTIONS);
+            Paragraph.print(out, "  Problem: ", description);
+        }
     }
 
     private void addBytes(final String name, final byte[] bytes)
@@ -145,12 +179,12 @@ public final class ShardCheckReport
         out.flush();
     }
 
-    private void printSummary(final List<ShardFinding> remaining, final boolean isChecked)
+    private void printSummary(final List<ShardFinding> remaining, final int problemCount, final boolean isChecked)
     {
         if (isJson)
         {
-            line.word("result", !isChecked ? "UNKNOWN" : remaining.isEmpty() ? "CONSISTENT" : "INCONSISTENT");
-            line.number("findings", remaining.size());
+            line.word("result", !isChecked ? "UNKNOWN" : 0 == problemCount ? "CONSISTENT" : "INCONSISTENT");
+            line.number("findings", problemCount);
             line.number("repaired", repairedCount);
             line.number("savedKeys", savedCount);
             out.println(line.take());
@@ -167,7 +201,7 @@ public final class ShardCheckReport
         final String advice =
             remaining.stream().anyMatch(ShardFinding::isRepairable) ? " Run 'belay kv shards --check --repair'." : "";
         Paragraph.print(out, "", !isChecked ? "The shards could not be checked." :
-            !remaining.isEmpty() ? "Problems found: " + remaining.size() + "." + advice :
+            problemCount > 0 ? "Problems found: " + problemCount + "." + advice :
             "The shards are consistent: each range has one holder. The check cannot detect lost writes, or a transaction that " +
             "only some of its shards have lost.");
     }

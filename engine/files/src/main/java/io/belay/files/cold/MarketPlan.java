@@ -192,6 +192,30 @@ public final class MarketPlan
         return null == base ? start.txidBefore() : base.head.numbers().txid();
     }
 
+    /** Returns the timestamp up to which entries are not replayed, or 0 if the plan starts at the beginning. */
+    public long hlcBefore()
+    {
+        return null != base ? base.head.numbers().lastHlc() : lacksBeginning() ? start.firstHlc() - 1 : 0;
+    }
+
+    /** Returns a plan with the same end that starts at the newest snapshot up to a timestamp, or else as early as possible. */
+    public MarketPlan startingBy(final long hlc) throws IOException
+    {
+        final MarketPlan tail = new MarketPlan(store, marketId, history, goal.fromEarliest());
+        tail.last = last();
+        for (final ObjectName name : tail.snapshotsUpTo(last.position()))
+        {
+            final SnapshotObject snapshot = new SnapshotObject(store, name);
+            if (snapshot.head.numbers().lastHlc() <= hlc)
+            {
+                tail.base = snapshot;
+                break;
+            }
+        }
+
+        return tail;
+    }
+
     public boolean beginsWithSnapshot()
     {
         return null != base;
@@ -298,6 +322,16 @@ public final class MarketPlan
     public Archive.Entries openEntries()
     {
         return history.read(run, from());
+    }
+
+    /**
+     * Opens the entries from the first replayed one up to a position.
+     *
+     * @param marketCount the number of markets that are read together.
+     */
+    public Archive.Entries openEntries(final long lastPosition, final int marketCount)
+    {
+        return new RelistingEntries(store, this, lastPosition, MergedEntries.rangeLength(marketCount));
     }
 
     /** Returns whether this plan can continue from the entries of the market that a journal already contains. */

@@ -29,7 +29,13 @@ final class MergedEntries implements AutoCloseable
 
     MergedEntries(final int marketCount)
     {
-        rangeLength = marketCount <= 1 ? SegmentStore.TO_THE_END : Math.min(RANGE_LENGTH_MAX,
+        rangeLength = rangeLength(marketCount);
+    }
+
+    /** Returns how many bytes of an object to download at a time while several markets are read together. */
+    static long rangeLength(final int marketCount)
+    {
+        return marketCount <= 1 ? SegmentStore.TO_THE_END : Math.min(RANGE_LENGTH_MAX,
             Runtime.getRuntime().maxMemory() / HEAP_FRACTION_FOR_RANGES / Math.min(marketCount, OPEN_MARKETS_MAX));
     }
 

@@ -27,9 +27,9 @@ public final class PlannedMarket
 
     private final SegmentStore store;
     private final String name;
-    private final RebuildGoal goal;
     private final HistoryChoice choice;
     private final Map<ObjectName, CorruptObjectException> corrupt = new LinkedHashMap<>();
+    private RebuildGoal goal;
     private List<ObjectName> objects = List.of();
     private List<HistoryBranch> branches = List.of();
     private List<History> histories = List.of();
@@ -98,6 +98,17 @@ public final class PlannedMarket
 
                 objects = ObjectName.list(store, MarketId.of(name), 0); // A running writer has merged or pruned the object.
             }
+        }
+    }
+
+    /** Ends this plan and all later ones at a txid that the plan includes, even if a running writer uploads more. */
+    void endAt(final long txid) throws IOException
+    {
+        final MarketPlan.Point last = plan.last();
+        goal = txid < last.txid() ? goal.upTo(txid, goal.hlc()) : goal.upTo(goal.txid(), last.hlc());
+        if (txid < last.txid())
+        {
+            update(objects);
         }
     }
 

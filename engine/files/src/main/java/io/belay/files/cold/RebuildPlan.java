@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
+import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
@@ -212,6 +213,33 @@ public final class RebuildPlan
             markets.remove(market);
             failures.put(market, ex);
         }
+    }
+
+    /** Ends a planned market at a txid that its plan includes. The market may turn out to be impossible to rebuild. */
+    public void endAt(final PlannedMarket market, final long txid) throws IOException
+    {
+        attempt(market.name(), () -> market.endAt(txid));
+    }
+
+    /** Plans markets again, after an object of one of them has turned out to be corrupt or deleted. */
+    public void replan(final List<PlannedMarket> affected, final IOException cause) throws IOException
+    {
+        for (final PlannedMarket market : affected)
+        {
+            if (cause instanceof CorruptObjectException corruption && MarketId.of(market.name()) == corruption.name().marketId())
+            {
+                market.markCorrupt(corruption);
+            }
+
+            attempt(market.name(), market::update);
+        }
+    }
+
+    /** Returns whether a market is known to have no entries, in the object store or by the requested time. */
+    public boolean isEmpty(final String market)
+    {
+        return createdLater.contains(market) ||
+            (isListed && listing.getOrDefault(MarketId.of(market), List.of()).stream().noneMatch(ObjectName::hasEntries));
     }
 
     /**

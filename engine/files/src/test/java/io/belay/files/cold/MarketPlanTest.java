@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.fanout.Archive;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
@@ -158,6 +159,38 @@ class MarketPlanTest extends ColdRig
         final MarketHistory history = journal.markets().get(MarketHistoryFixture.MARKET_ID);
         assertEquals(60, history.lastPosition());
         assertEquals(node.history.chain().ownerJournalId(0), history.chain().ownerJournalId(0), "it is the same market");
+    }
+
+    @Test
+    void shouldReadTheEndFromTheNewestSnapshotUpToATime() throws IOException
+    {
+        write(node.store(40));
+        write(node.store(50));
+        final MarketPlan plan = plan(ALL);
+
+        assertEquals(46, plan.startingBy(Entry.hlc(node.entry(50), 0)).txidBefore());
+        assertEquals(36, plan.startingBy(Entry.hlc(node.entry(50), 0) - 1).txidBefore());
+        assertEquals(plan.hlcBefore(), plan.startingBy(0).hlcBefore());
+        assertEquals(plan.last(), plan.startingBy(Long.MAX_VALUE).last());
+    }
+
+    @Test
+    void shouldKeepReadingAfterAWriterHasMergedObjects() throws IOException
+    {
+        node.put(store, 1, 30);
+        node.put(store, 31, 40);
+        try (Archive.Entries entries = plan(ALL).openEntries(35, 2))
+        {
+            store.objects.pollLastEntry();
+            node.put(store, 31, 50);
+
+            for (long position = 1; position <= 35; position++)
+            {
+                assertEquals(position, Entry.position(entries.next(), 0));
+            }
+
+            assertNull(entries.next());
+        }
     }
 
     @Test

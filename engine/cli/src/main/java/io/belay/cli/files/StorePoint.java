@@ -1,0 +1,182 @@
+package io.belay.cli.files;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+import io.belay.files.cold.MarketPlan;
+import io.belay.files.cold.PlannedMarket;
+import io.belay.files.cold.RebuildPlan;
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.kv.backup.ShardLog;
+import io.belay.kv.backup.StoreCut;
+
+/** The newest point within a rebuild's plan at which the markets of a key-value store are consistent with each other. */
+final class StorePoint
+{
+    private static final int ATTEMPTS_MAX = 5;
+
+    final String store;
+    private final List<String> markets;
+    private final RebuildPlan plan;
+    private final Map<String, ShardLog> logs = new LinkedHashMap<>();
+    private final Map<String, Long> plannedTxids = new TreeMap<>();
+    private Map<String, StoreCut.Stop> stops = Map.of();
+    private boolean lacksOverlap;
+    private boolean isApplied;
+    private boolean breaksTransactions;
+
+    private StorePoint(final String store, final List<String> markets, final RebuildPlan plan)
+    {
+        this.store = store;
+        this.markets = markets;
+        this.plan = plan;
+    }
+
+    /**
+     * Ends the planned markets of each store at its point. Leaves out a store with a market that cannot be rebuilt.
+     *
+     * @param stores  the markets of each store.
+     * @param isFixed tells whether the operator has chosen the last txid of a market. The plan of its store is then kept.
+     */
+    static List<StorePoint> applyTo(
+        final RebuildPlan plan, final Map<String, List<String>> stores, final Predicate<String> isFixed) throws IOException
+    {
+        final List<StorePoint> points = new ArrayList<>();
+        for (final Map.Entry<String, List<String>> store : stores.entrySet())
+        {
+            final StorePoint point = new StorePoint(store.getKey(), store.getValue(), plan);
+            if (point.findAndApply(store.getValue().stream().anyMatch(isFixed)))
+            {
+                points.add(point);
+            }
+        }
+
+        return points;
+    }
+
+    private boolean findAndApply(final boolean isFixed) throws IOException
+    {
+        for (int attempt = 1; Collections.disjoint(markets, plan.refused()) && !planned().isEmpty(); attempt++)
+        {
+            try
+            {
+                find();
+                breaksTransactions = isFixed && !stops.isEmpty() && StoreCut.breaksTransactions(markets.get(0), logs);
+                isApplied = !isFixed;
+                for (final PlannedMarket market : isFixed ? List.<PlannedMarket>of() : planned())
+                {
+                    plan.endAt(market, txidOf(market.name()));
+                }
+
+                return true;
+            }
+            catch (final CorruptObjectException | NoSuchFileException ex)
+            {
+                if (ATTEMPTS_MAX == attempt)
+                {
+                    throw ex;
+                }
+
+                plan.replan(planned(), ex);
+            }
+        }
+
+        return false;
+    }
+
+    private List<PlannedMarket> planned()
+    {
+        return plan.markets().values().stream().filter((market) -> markets.contains(market.name())).toList();
+    }
+
+    /** Reads the logs from snapshots well before their ends, and from earlier ones if the point turns out to be near those. */
+    private void find() throws IOException
+    {
+        long earliestEnd = Long.MAX_VALUE;
+        for (final PlannedMarket market : planned())
+        {
+            earliestEnd = Math.min(earliestEnd, market.plan().last().hlc());
+            plannedTxids.put(market.name(), market.plan().last().txid());
+        }
+
+        List<Long> starts = List.of();
+        while (!starts.equals(openLogs(earliestEnd - StoreCut.OVERLAP)))
+        {
+            starts = starts();
+            stops = logs.size() > 1 ? StoreCut.find(markets.get(0), logs) : Map.of();
+            earliestEnd = stops.values().stream().mapToLong(StoreCut.Stop::hlc).reduce(earliestEnd, Math::min);
+        }
+
+        final long latestStart = earliestEnd - StoreCut.OVERLAP;
+        lacksOverlap = logs.size() > 1 && starts.stream().anyMatch((hlc) -> hlc > latestStart);
+    }
+
+    private List<Long> openLogs(final long latestStart) throws IOException
+    {
+        for (final PlannedMarket market : planned())
+        {
+            final MarketPlan tail = market.plan().startingBy(latestStart);
+            final long lastPosition = tail.last().position();
+            logs.put(market.name(),
+                new ShardLog(tail.txidBefore(), tail.hlcBefore(), () -> tail.openEntries(lastPosition, markets.size())));
+        }
+
+        markets.stream().filter(plan::isEmpty).forEach((market) -> logs.put(market, ShardLog.EMPTY));
+
+        return starts();
+    }
+
+    private List<Long> starts()
+    {
+        return logs.values().stream().map(ShardLog::hlcBefore).toList();
+    }
+
+    /** Returns the last txid of each planned market before the point was applied. */
+    Map<String, Long> plannedTxids()
+    {
+        return plannedTxids;
+    }
+
+    /** Returns the last txid of a planned market at the point. */
+    long txidOf(final String market)
+    {
+        return stops.containsKey(market) ? stops.get(market).txid() - 1 : plannedTxids.get(market);
+    }
+
+    /** Returns the first frame after the point, for each market that has one in the plan. */
+    Map<String, StoreCut.Stop> stops()
+    {
+        return stops;
+    }
+
+    /** Returns whether the plan ends at the point. */
+    boolean isApplied()
+    {
+        return isApplied;
+    }
+
+    /** Returns whether the plan keeps a transaction in only some of its shards. */
+    boolean breaksTransactions()
+    {
+        return breaksTransactions;
+    }
+
+    /** Returns whether a market begins so shortly before the point that work across shards may have been overlooked. */
+    boolean lacksOverlap()
+    {
+        return lacksOverlap;
+    }
+
+    /** Returns the markets that may have frames, but are not in the plan. */
+    List<String> omitted()
+    {
+        return markets.stream().filter((market) -> !logs.containsKey(market)).toList();
+    }
+}
