@@ -91,6 +91,8 @@ enum Property
     SNAPSHOT("a read across shards is one snapshot"),
     /** No key has two holders, a moved key keeps its value, and the shards agree with the map once faults are healed. */
     OWNED("each key is held by one shard"),
+    /** Wherever the backups of its markets end, a rebuilt store has every transaction and move whole or not at all. */
+    CUT("a sharded store is rebuilt to its newest consistent point"),
     /** Once all faults are healed, clients make progress, and no lock, decision, fence or change of the shards is left. */
     SETTLED("a sharded store finishes its work once faults are healed"),
 

@@ -132,6 +132,8 @@ enum Scenario
     SHARD_OUTDATED_ROUTES(Mix.SHARDS, (script) -> script.shards().useOutdatedRoutes()),
     /** LINEARIZABLE: a get reaches a source whose last frame is the RELEASE, after a write at the destination. */
     SHARD_READ_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().readAtTheSourceAfterTheRelease()),
+    /** CUT: the backups of the markets end at different frames, among transactions and moves with skewed clocks. */
+    SHARD_REBUILDS(Mix.SHARDS, (script) -> script.shards().rebuildDuringTransfersAndMoves()),
     /** SETTLED: a range moves to a shard that has failed over, and a client still uses the replica of the former owner. */
     SHARD_MOVE_AFTER_A_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToAShardThatHasFailedOver()),
     /** SETTLED: the same for a shard other than the first, whose new owner does not announce the move. */

@@ -143,6 +143,11 @@ final class SimEntry
         return PlaceholderSnapshot.isPlaceholder(SnapshotHeadCodec.decodeBase(new UnsafeBuffer(bytes), 0).sha256());
     }
 
+    byte[] copyOfBytes()
+    {
+        return bytes.clone();
+    }
+
     byte[] payload()
     {
         return Arrays.copyOfRange(bytes, Entry.FRAME_BYTES_OFFSET, bytes.length);

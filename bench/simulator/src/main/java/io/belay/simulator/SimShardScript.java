@@ -21,6 +21,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 final class SimShardScript
 {
     private static final long LEAD_MS = 4_000;
+    private static final int REBUILD_COUNT = 1_000;
     private static final long UNTIL_WOKEN_NS = 60_000 * MS;
 
     private final SimWorld world;
@@ -236,6 +237,26 @@ final class SimShardScript
         put(writer, "d0");
         slow.forEach(SimStoreProcess::wake);
         world.pass(500 * MS);
+    }
+
+    void rebuildDuringTransfersAndMoves()
+    {
+        for (final String market : List.of(spare, store.markets().get(0), second))
+        {
+            setAhead(spare.equals(market) ? beta : alpha);
+            other.add((client) -> client.change((planner) -> planner.drain(planner.map().shardOf(new byte[]{ 'd' }), market)));
+            do
+            {
+                put(writer, "a0", "d0");
+                put(writer, "b0", "c0", "e0");
+            }
+            while (!other.isIdle());
+            store.move(writer, "b", second.equals(market) ? spare : second);
+            put(writer, "a1", "b1", "d1");
+            store.awaitQuiet();
+        }
+
+        store.checkRebuilds(REBUILD_COUNT);
     }
 
     private void requireMovedRangeFound(final Query query)

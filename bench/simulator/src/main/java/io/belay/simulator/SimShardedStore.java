@@ -47,6 +47,7 @@ final class SimShardedStore implements AutoCloseable
 
     private static final String NAME = "store";
     private static final int CLIENT_COUNT = 4;
+    private static final int REBUILD_COUNT = 20;
     private static final int HEAL_BEATS_MAX = 600;
     private static final int SKEW_MS_MAX = 3_000;
     private static final long CLIENT_TIMEOUT_NS = 3_000 * MS;
@@ -412,9 +413,15 @@ final class SimShardedStore implements AutoCloseable
 
         close();
         new SimSerialCheck(versions, operations).run(ttlsTrustedUntilNs);
+        checkRebuilds(REBUILD_COUNT);
     }
 
-    private void awaitQuiet()
+    void checkRebuilds(final int count)
+    {
+        new SimStoreRebuild(world, shards.stream().map((shard) -> shard.market).toList()).run(count);
+    }
+
+    void awaitQuiet()
     {
         await("a lock, a decision, a fence or a change of the shards is left",
             () -> shards.stream().noneMatch(SimShardReplicas::hasUnfinishedWork));
