@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import io.belay.kv.state.ChangeCursor;
+import io.belay.kv.state.ChangeFinder;
 import io.belay.kv.state.Version;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.Keys;
@@ -22,9 +23,12 @@ final class PageWriter
     static final int VISITS_MAX = 2048;
     private static final int ROW_BYTES = KvPageEncoder.ItemsEncoder.sbeBlockLength();
     private static final int ROW_LENGTH = 5;
+    /** After this many consecutive changes of other keys, a watch first tries to find its next change from its own keys. */
+    private static final int FIRST_GAP = 4;
 
     private final VersionedStore store;
     private final ChangeCursor changes;
+    private final ChangeFinder finder;
     private final VersionedStore.Visitor onKey = this::onKey;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvPageEncoder page = new KvPageEncoder();
@@ -43,11 +47,15 @@ final class PageWriter
     private int visitCount;
     private long historyVisitsBefore;
     private int resumeLength;
+    /** The number of consecutive changes outside the range of a watch, and the number at which they are skipped. */
+    private int gap;
+    private int gapMax;
 
     PageWriter(final VersionedStore store)
     {
         this.store = store;
         changes = new ChangeCursor(store);
+        finder = new ChangeFinder(store);
     }
 
     /** Makes the following pages state remaining TTLs, as of a value of the TTL clock; 0 returns to expiry timestamps. */
@@ -130,8 +138,10 @@ final class PageWriter
 
         begin();
         isKeysOnly = watch.isKeysOnly;
+        gap = 0;
+        gapMax = FIRST_GAP;
         for (boolean isAtChange = changes.seekAfter(watch.timestamp, watch.lastKey); isAtChange && changes.timestamp() <= upTo;
-            isAtChange = changes.next())
+            isAtChange = nextChange(watch))
         {
             final DirectBuffer key = changes.key();
             final DirectBuffer version = Keys.isInRange(key, watch.from, watch.to) ? changes.version() : null;
@@ -146,6 +156,7 @@ final class PageWriter
                 add(key, version, 0);
             }
 
+            gap = null == version ? gap + 1 : 0;
             at = changes.timestamp();
             resume.putBytes(0, key, 0, key.capacity());
             resumeLength = key.capacity();
@@ -155,6 +166,26 @@ final class PageWriter
         resumeLength = upTo < watch.timestamp ? watch.lastKey.capacity() : 0;
         resume.putBytes(0, watch.lastKey, 0, resumeLength);
         return 0 == count && mayWait ? 0 : encode(target, watch.ticket, KvCode.DONE, Math.max(upTo, watch.timestamp));
+    }
+
+    /**
+     * Skips a long gap if the range has few keys. A search may look at half as many keys as the gap has cost so far, and after a
+     * failure the next one waits for a longer gap. The cost of a gap is thus proportional to its length or to the number of keys
+     * in the range, whichever is less.
+     */
+    private boolean nextChange(final PendingRead watch)
+    {
+        if (gap < gapMax)
+        {
+            return changes.next();
+        }
+
+        final boolean isAtChange = finder.skip(changes, watch.from, watch.to, gapMax / 2);
+        visitCount += finder.keyCount();
+        gapMax *= finder.keyCount() > gapMax / 2 ? 4 : 1;
+        gap = 0;
+
+        return isAtChange;
     }
 
     /** Returns the number of lookups for the last page. */

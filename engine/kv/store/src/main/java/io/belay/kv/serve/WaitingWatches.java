@@ -141,12 +141,24 @@ final class WaitingWatches
                 final Lock lock = intent.locks().get(i);
                 if (lock.isWrite() && null != lock.to())
                 {
-                    wakeAll();
+                    wakeFor(lock.key(), lock.to());
                 }
                 else if (lock.isWrite())
                 {
                     wakeFor(lock.key());
                 }
+            }
+        }
+    }
+
+    private void wakeFor(final DirectBuffer from, final DirectBuffer to)
+    {
+        for (int i = all.size() - 1; i >= 0; i--)
+        {
+            final PendingRead watch = all.get(i);
+            if (Keys.isInRange(from, watch.from, watch.to) || Keys.isInRange(watch.from, from, to))
+            {
+                wake(watch);
             }
         }
     }

@@ -57,6 +57,12 @@ public final class ChangeCursor
         return load(cursor.seek(start.first(length + 1)));
     }
 
+    /** Moves an open cursor to the first change at or after a timestamp and a key, and returns whether there is one. */
+    boolean seekTo(final long firstTimestamp, final DirectBuffer firstKey)
+    {
+        return load(cursor.seek(start.timestampedKey(firstTimestamp, firstKey)));
+    }
+
     public boolean next()
     {
         return load(cursor.next());

@@ -48,6 +48,18 @@ final class VersionHistory
         return version;
     }
 
+    /** Returns the timestamp of a key's first version after a timestamp, or {@link Version#NEVER} if it has none. */
+    long firstAfter(final DirectBuffer key, final DirectBuffer newest, final long after)
+    {
+        long first = Version.NEVER;
+        for (DirectBuffer version = newest; null != version && Version.timestamp(version) > after; version = before(key, first))
+        {
+            first = start(version) > after ? start(version) : Version.timestamp(version);
+        }
+
+        return first;
+    }
+
     private static long start(final DirectBuffer version)
     {
         return version.getLong(START_OFFSET, LITTLE_ENDIAN);

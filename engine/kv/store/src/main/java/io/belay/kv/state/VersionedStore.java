@@ -349,6 +349,11 @@ public final class VersionedStore
         return versionHistory.sweep() || expiryIndex.sweep();
     }
 
+    VersionHistory versionHistory()
+    {
+        return versionHistory;
+    }
+
     OrderedStore tables()
     {
         return tables;

@@ -193,6 +193,105 @@ class PageWriterTest
         });
     }
 
+    private static PendingRead watch(final String from, final String to, final long timestamp, final String lastKey)
+    {
+        final PendingRead watch = new PendingRead();
+        watch.from.wrap(TestCommand.bytes(from));
+        watch.to.wrap(TestCommand.bytes(to));
+        watch.lastKey.wrap(TestCommand.bytes(lastKey));
+        watch.timestamp = timestamp;
+
+        return watch;
+    }
+
+    /** Adds all changes after a position to a list, and returns the number of lookups that their pages took. */
+    private long follow(final TestShard source, final PageWriter pages, final PendingRead watch, final List<String> changes)
+    {
+        long visits = 0;
+        while (watch.timestamp < source.state.clock() || watch.lastKey.capacity() > 0)
+        {
+            final TestPage page = TestPage.of(out, 0, pages.writeChanges(out, watch, source.state.clock(), false));
+            visits += pages.visitCount();
+            page.items().forEach((item) -> changes.add(item.getKey() + "=" + item.getValue()));
+            watch.timestamp = page.timestamp();
+            watch.lastKey.wrap(TestCommand.bytes(page.resume()));
+        }
+
+        return visits;
+    }
+
+    /** Each watch is behind the writes of all others, as in https://github.com/etcd-io/etcd/issues/22264. */
+    private long visitsOfWatches(final int count, final String suffix, final String end)
+    {
+        final TestShard source = TestShard.created(64 << 20);
+        final PageWriter pages = new PageWriter(source.store);
+        final long start = source.state.clock();
+        for (int first = 0; first < count; first += 800)
+        {
+            final TestCommand batch = new TestCommand();
+            IntStream.range(first, first + 800).forEach((i) -> batch.put("k" + i + suffix, "1"));
+            source.apply(batch);
+        }
+
+        long visits = 0;
+        for (int i = 0; i < count; i++)
+        {
+            final List<String> changes = new ArrayList<>();
+            visits += follow(source, pages, watch("k" + i + suffix, "k" + i + end, start, ""), changes);
+            assertEquals(List.of("k" + i + suffix + "=1"), changes);
+        }
+
+        return visits;
+    }
+
+    @Test
+    void shouldServeWatchesOfKeysAndSmallPrefixesInProportionToTheirEvents()
+    {
+        assertTrue(visitsOfWatches(1_600, "", "\0") <= 12 * 1_600);
+        assertTrue(visitsOfWatches(1_600, "/", "0") <= 12 * 1_600);
+        assertTrue(visitsOfWatches(16_000, "", "\0") <= 12 * 16_000);
+    }
+
+    @Test
+    void shouldMissNoChangeWhenItSkipsThoseOfOtherKeys()
+    {
+        FuzzRun.of("watches", 10, (random) ->
+        {
+            final TestShard source = TestShard.created(64 << 20);
+            final PageWriter pages = new PageWriter(source.store);
+            final int keyCount = 2 + random.nextInt(150);
+            final NavigableMap<Long, NavigableMap<String, String>> writes = new TreeMap<>();
+            for (int i = 0; i < 400; i++)
+            {
+                final NavigableMap<String, String> values = new TreeMap<>();
+                random.ints(1 + random.nextInt(20), 0, keyCount).forEach((key) -> values.put("k" + key, "v" + writes.size()));
+                final TestCommand command = new TestCommand();
+                values.forEach(command::put);
+                writes.put(source.apply(command).timestamp(), values);
+            }
+
+            for (int i = 0; i < 40; i++)
+            {
+                final String from = "k" + random.nextInt(keyCount);
+                final String to = random.nextBoolean() ? from + '\0' : "k" + random.nextInt(keyCount);
+                final String lastKey = random.nextBoolean() ? "" : "k" + random.nextInt(keyCount);
+                final long start = List.copyOf(writes.keySet()).get(random.nextInt(writes.size()));
+                final List<String> expected = new ArrayList<>();
+                writes.tailMap(start, !lastKey.isEmpty()).forEach((timestamp, values) ->
+                    values.tailMap(start == timestamp ? lastKey : "", false).entrySet().stream()
+                    .filter((write) -> from.compareTo(write.getKey()) <= 0 && write.getKey().compareTo(to) < 0)
+                    .forEach((write) -> expected.add(write.toString())));
+                final List<String> changes = new ArrayList<>();
+
+                follow(source, pages, watch(from, to, start, lastKey), changes);
+
+                assertEquals(expected, changes);
+            }
+
+            return false;
+        });
+    }
+
     private List<Map.Entry<String, String>> items(final ReadKind kind, final BooleanType keysOnly)
     {
         return pages(kind, keysOnly).stream().flatMap((page) -> page.items().stream()).toList();
