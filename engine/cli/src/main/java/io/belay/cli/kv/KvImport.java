@@ -76,7 +76,7 @@ final class KvImport extends KvAction
     @Override
     Action prepare()
     {
-        options.complete(file, bound(prefix), isSet("--hex-keys"), isSet("--hex"));
+        options.complete(file, bound(prefix), isSet("--hex-keys"), isSet("--hex"), EscapedText::unescape);
         if (isResumed && null == progressFile && !ImportSource.isFile(file) && Files.exists(file))
         {
             throw new IllegalArgumentException("--resume needs --progress-file if the input is a pipe or standard input");

@@ -27,6 +27,8 @@ final class CsvLayout
     private static final Pattern COLUMN_NUMBER = Pattern.compile("[1-9][0-9]{0,4}");
 
     final char delimiter;
+    /** The names of the columns, or an empty list. */
+    final List<String> header;
     /** The number of lines before the first row of data, including the header. */
     final long skippedLines;
     final int key;
@@ -45,6 +47,7 @@ final class CsvLayout
         final int fieldCount)
     {
         this.delimiter = delimiter;
+        this.header = header;
         this.skippedLines = skippedLines;
         final boolean hasBothNames = hasKeyAndValue(header, options);
         key = column(header, options.keyColumn, hasBothNames ? Row.KEY : "1", fieldCount);
@@ -82,7 +85,7 @@ final class CsvLayout
         final List<Sample> samples = new ArrayList<>();
         for (int i = 0; i < delimiters.length(); i++)
         {
-            final Sample sample = new Sample(text, delimiters.charAt(i), skippedLines);
+            final Sample sample = Sample.of(text, delimiters.charAt(i), options, skippedLines);
             final CsvLayout layout = options.hasNoHeader ? null : withNamedColumns(sample, options);
             if (null != layout)
             {
@@ -98,11 +101,31 @@ final class CsvLayout
         {
             throw new BadInputException(sample.lines.get(0), "no header with the key and value columns was found, and the file " +
                 "begins with " + BadInputException.excerpt(String.join(String.valueOf(sample.delimiter), first)) + ": name the " +
-                "columns with --key-column and --value-column, or pass --header or --no-header to use columns by number");
+                "columns with --key-column and --value-column, or pass --header or --no-header to use columns by number" +
+                ('\t' == sample.delimiter ? ". For the output of 'belay kv scan', pass --format scan" : ""));
         }
 
         return options.hasHeader ? new CsvLayout(options, sample.delimiter, sample.lines.get(0), first, first.size()) :
             new CsvLayout(options, sample.delimiter, skippedLines, List.of(), first.size());
+    }
+
+    /** Returns whether a record has the names of the header, in this or in any order. Joined files have such records. */
+    boolean isHeader(final List<String> fields, final boolean isInAnyOrder)
+    {
+        boolean isHeader = !header.isEmpty() && fields.size() >= width;
+        for (int i = 0; isHeader && i < width; i++)
+        {
+            // After a byte order mark, the parser takes quotes as data.
+            final String name = fields.get(i).startsWith(InputText.BYTE_ORDER_MARK) ?
+                fields.get(i).substring(1).replace("\"", "").strip() : fields.get(i).strip();
+            isHeader = false;
+            for (int j = isInAnyOrder ? 0 : i; j < (isInAnyOrder ? width : i + 1); j++)
+            {
+                isHeader |= header.get(j).strip().equalsIgnoreCase(name);
+            }
+        }
+
+        return isHeader && !fields.get(key).equals(fields.get(value));
     }
 
     /** Looks for a header that names the key and value columns. Titles may precede it. Returns null if there is none. */
@@ -209,10 +232,21 @@ final class CsvLayout
         private final List<Long> lines = new ArrayList<>();
         private BadInputException error;
 
-        Sample(final InputText text, final char delimiter, final long skippedLines) throws IOException
+        /** Takes quotes as data if they are not valid between tabs. In a file with another delimiter, that finds no columns. */
+        static Sample of(final InputText text, final char delimiter, final ImportOptions options, final long skippedLines)
+            throws IOException
+        {
+            final Sample sample = new Sample(text, delimiter, !"literal".equals(options.quotes), skippedLines);
+            final boolean mayBeLiteral = '\t' == delimiter && null == options.quotes && null != sample.error &&
+                !text.head().matches("(?s)\"[^\"]*\"[,;|].*");
+
+            return mayBeLiteral ? new Sample(text, delimiter, false, skippedLines) : sample;
+        }
+
+        Sample(final InputText text, final char delimiter, final boolean hasQuoting, final long skippedLines) throws IOException
         {
             this.delimiter = delimiter;
-            final CsvRecords reader = new CsvRecords(text, delimiter, false, skippedLines);
+            final CsvRecords reader = new CsvRecords(text, delimiter, hasQuoting, false, skippedLines);
             try
             {
                 for (List<String> fields = reader.next(); null != fields && records.size() < SAMPLE_SIZE; fields = reader.next())

@@ -15,15 +15,18 @@ import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.RecordType;
 import org.agrona.collections.IntArrayList;
 
-/** Splits CSV text into records, with bounded memory. Blank records are skipped. */
+/** Splits CSV text into records, with bounded memory. */
 final class CsvRecords
 {
     /** The parser accepts an open quote at the end of its input. It is therefore given this extra line, which must come back. */
     private static final String LAST_LINE = "\uDBFF";
+    /** The parser needs a quote character. Half a surrogate pair begins no field. */
+    private static final char NO_QUOTE = '\uDC01';
     /** As many columns as a spreadsheet has. */
     private static final int FIELDS_MAX = 16_384;
 
     private final char delimiter;
+    private final boolean hasQuoting;
     private final boolean keepsSpaces;
     private final long linesBefore;
     private final long skippedLines;
@@ -32,22 +35,28 @@ final class CsvRecords
     private final Iterator<List<String>> records;
     private boolean isEnded;
 
-    /** @param skippedLines the last line of the file on which a record that is not data begins, such as a header. */
-    CsvRecords(final InputText text, final char delimiter, final boolean keepsSpaces, final long skippedLines) throws IOException
+    /**
+     * @param hasQuoting   false if quotes are ordinary characters.
+     * @param skippedLines the last line of the file on which a record that is not data begins, such as a header.
+     */
+    CsvRecords(final InputText text, final char delimiter, final boolean hasQuoting, final boolean keepsSpaces,
+        final long skippedLines) throws IOException
     {
-        this(text.newReader(), text.skippedLines, delimiter, keepsSpaces, skippedLines);
+        this(text.newReader(), text.skippedLines, delimiter, hasQuoting, keepsSpaces, skippedLines);
     }
 
-    private CsvRecords(
-        final Reader reader, final long linesBefore, final char delimiter, final boolean keepsSpaces, final long skippedLines)
+    private CsvRecords(final Reader reader, final long linesBefore, final char delimiter, final boolean hasQuoting,
+        final boolean keepsSpaces, final long skippedLines)
     {
+        this.hasQuoting = hasQuoting;
         this.linesBefore = linesBefore;
         this.delimiter = delimiter;
         this.keepsSpaces = keepsSpaces;
         this.skippedLines = skippedLines;
         input = new TerminatedReader(reader);
-        records = CsvReader.builder().fieldSeparator(delimiter).trimWhitespacesAroundQuotes(true).allowExtraFields(true)
-            .allowMissingFields(true).maxBufferSize(InputText.ROW_LENGTH_MAX).build(collector, input).iterator();
+        records = CsvReader.builder().fieldSeparator(delimiter).quoteCharacter(hasQuoting ? '"' : NO_QUOTE)
+            .trimWhitespacesAroundQuotes(true).allowExtraFields(true).allowMissingFields(true)
+            .maxBufferSize(InputText.ROW_LENGTH_MAX).build(collector, input).iterator();
     }
 
     /**
@@ -56,6 +65,18 @@ final class CsvRecords
      * @throws BadInputException if the text is not CSV. There are no further records then.
      */
     List<String> next() throws IOException
+    {
+        List<String> fields = nextOrBlank();
+        while (null != fields && isBlank(fields))
+        {
+            fields = nextOrBlank();
+        }
+
+        return fields;
+    }
+
+    /** Like {@link #next}, but also returns blank records. */
+    List<String> nextOrBlank() throws IOException
     {
         while (!isEnded)
         {
@@ -70,7 +91,7 @@ final class CsvRecords
                         "is complete, and write a quote inside quotes as \"\"");
                 }
             }
-            else if (line() > skippedLines && !isBlank(fields))
+            else if (line() > skippedLines)
             {
                 return fields;
             }
@@ -119,7 +140,7 @@ final class CsvRecords
         try
         {
             return 1 != fields.size() ? fields : Objects.requireNonNullElse(
-                new CsvRecords(new StringReader(fields.get(0)), 0, delimiter, keepsSpaces, 0).next(), fields);
+                new CsvRecords(new StringReader(fields.get(0)), 0, delimiter, hasQuoting, keepsSpaces, 0).next(), fields);
         }
         catch (final BadInputException ex)
         {
@@ -139,6 +160,12 @@ final class CsvRecords
         return collector.trimmed.containsInt(index);
     }
 
+    /** Returns whether quotes were removed from the field at an index of the last record. */
+    boolean wasQuoted(final int index)
+    {
+        return collector.quoted.containsInt(index);
+    }
+
     /** Returns whether the text ends with a line break. Valid at the end. */
     boolean endsWithLineBreak()
     {
@@ -148,6 +175,7 @@ final class CsvRecords
     private final class FieldCollector extends CsvCallbackHandler<List<String>>
     {
         private final IntArrayList trimmed = new IntArrayList();
+        private final IntArrayList quoted = new IntArrayList();
         private List<String> fields = List.of();
         private long line;
         private int length;
@@ -159,6 +187,7 @@ final class CsvRecords
             fields = new ArrayList<>();
             length = 0;
             trimmed.clear();
+            quoted.clear();
         }
 
         @Override
@@ -186,6 +215,11 @@ final class CsvRecords
             if (to - from < count)
             {
                 trimmed.addInt(fields.size());
+            }
+
+            if (isQuoted)
+            {
+                quoted.addInt(fields.size());
             }
 
             fields.add(new String(chars, from, to - from));

@@ -10,13 +10,16 @@ import io.belay.support.text.JsonText;
 /** Reads rows from CSV. The cells of an export are decoded with {@link CellEncoding}, and those of other files are literal. */
 final class CsvRowReader extends RowReader
 {
-    private static final Pattern SPREADSHEET_DAMAGE =
-        Pattern.compile("-?[0-9](?:[.,][0-9]+)?E\\+[0-9]{2}|#(?:DIV/0!|N/A|NAME\\?|NUM!|REF!|VALUE!)");
+    /** A field of the line under a header, as database shells and Markdown have it. */
+    private static final Pattern UNDERLINE = Pattern.compile("[-=:+]{3,}|");
 
     private final CsvLayout layout;
     private final CsvRecords records;
     /** The preceding parts of a value that is split into several rows. */
     private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
+    /** Whether the file has tabs, for which no rule of quoting is agreed, and the user has not chosen one. */
+    private final boolean isQuotingDetected;
+    private boolean followsHeader;
     private String keyOfParts;
     private long emptyValueCount;
     private long firstEmptyValueLine;
@@ -25,9 +28,35 @@ final class CsvRowReader extends RowReader
     {
         super(text, options);
         layout = CsvLayout.detect(text, options);
-        records = new CsvRecords(text, layout.delimiter, options.keepsSpaces, layout.skippedLines);
         isExport = CsvLayout.NONE != layout.marker;
         notes.addAll(layout.notes);
+        followsHeader = !layout.header.isEmpty();
+        isQuotingDetected = '\t' == layout.delimiter && null == options.quotes && !isExport;
+        final boolean hasQuoting = isQuotingDetected ? hasValidQuoting() : !"literal".equals(options.quotes);
+        records = new CsvRecords(text, layout.delimiter, hasQuoting, options.keepsSpaces, layout.skippedLines);
+    }
+
+    /** Reads the whole file, because one rule must apply to all of its rows. */
+    private boolean hasValidQuoting() throws IOException
+    {
+        final CsvRecords trial = new CsvRecords(text, layout.delimiter, true, true, 0);
+        try
+        {
+            boolean hasMore = true;
+            while (hasMore)
+            {
+                hasMore = null != trial.nextOrBlank();
+            }
+
+            return true;
+        }
+        catch (final BadInputException ex)
+        {
+            notes.add("all quotes are part of the data, because line " + trial.line() + " does not follow the quoting of CSV: " +
+                "pass --quotes csv if it should");
+
+            return false;
+        }
     }
 
     @Override
@@ -41,9 +70,10 @@ final class CsvRowReader extends RowReader
     {
         for (List<String> fields = records.next(); null != fields; fields = records.next())
         {
-            if (fields.size() > 1 || !InputText.isCodeFence(fields.get(0)))
+            final List<String> cells = isExport ? records.unwrap(fields) : fields;
+            if ((fields.size() > 1 || !InputText.isCodeFence(fields.get(0))) && !isPartOfHeader(cells))
             {
-                final Row row = isExport ? exportedRow(records.unwrap(fields)) : literalRow(fields);
+                final Row row = isExport ? exportedRow(cells) : literalRow(cells);
                 if (null != row)
                 {
                     return row;
@@ -64,14 +94,61 @@ final class CsvRowReader extends RowReader
 
         if (!isExport && !records.endsWithLineBreak())
         {
-            notes.add("the last line has no line break: if the file was cut off, its last value is incomplete");
+            noteMissingLineBreak();
         }
 
         return null;
     }
 
+    /** Recognises the line under a header, and the header of a file that was appended to another one. */
+    private boolean isPartOfHeader(final List<String> fields)
+    {
+        final boolean isUnderline =
+            followsHeader && !isExport && fields.stream().allMatch((field) -> UNDERLINE.matcher(field.strip()).matches());
+        followsHeader = layout.isHeader(fields, false);
+        if (isUnderline || followsHeader)
+        {
+            noteOnce("ignoring a row that " + (isUnderline ? "underlines" : "repeats") + " the header",
+                isExport ? "" : ": to import it, pass --no-header, and skip the header with --skip-lines");
+        }
+        else if (layout.isHeader(fields, true))
+        {
+            throw new IllegalArgumentException("the row is a header with the columns in another order: import the files " +
+                "separately, or pass --no-header and --skip-lines if it is data");
+        }
+
+        return isUnderline || followsHeader;
+    }
+
+    /** Checks for a quoted field whose lines would also be complete rows if the quotes were data. */
+    private void checkForJoinedRows(final List<String> fields)
+    {
+        boolean hasLineBreak = false;
+        for (int i = 0; i < fields.size(); i++)
+        {
+            hasLineBreak |= records.wasQuoted(i) && (fields.get(i).contains("\n") || fields.get(i).contains("\r"));
+        }
+
+        if (!hasLineBreak || null != options.quotes || !String.join(String.valueOf(layout.delimiter), fields).lines()
+            .allMatch((line) -> line.isEmpty() || line.chars().filter((each) -> layout.delimiter == each).count() >=
+            layout.width - 1))
+        {
+            return;
+        }
+
+        final String finding = "quotes join several lines that each look like a row: pass --quotes literal if the quotes are " +
+            "part of the data, or --quotes csv if they enclose one field";
+        if (isQuotingDetected)
+        {
+            throw new IllegalArgumentException(finding);
+        }
+
+        noteOnce(finding);
+    }
+
     private Row literalRow(final List<String> fields)
     {
+        checkForJoinedRows(fields);
         requireWidth(fields, layout.width);
         final String key = literalField(fields, layout.key);
         if ("Total".equals(key))
@@ -103,7 +180,24 @@ final class CsvRowReader extends RowReader
                 " of an export");
         }
 
-        if ((field.startsWith("#") || field.contains("E+")) && SPREADSHEET_DAMAGE.matcher(field).matches())
+        if (isQuotingDetected && records.wasQuoted(column))
+        {
+            noteOnce("the quotes around a field are removed: pass --quotes literal to keep them");
+        }
+
+        if ('\t' == layout.delimiter && FieldWarnings.hasEscape(field))
+        {
+            noteOnce("backslashes are part of the data: pass --format scan if this is the output of 'belay kv scan'");
+        }
+
+        final String invisible = FieldWarnings.invisibleCharacter(field, column == layout.key);
+        if (null != invisible)
+        {
+            noteOnce("an invisible character is part of the " + (column == layout.key ? "key" : "value"),
+                ": remove " + invisible + " from " + BadInputException.excerpt(field) + " unless it is intended");
+        }
+
+        if (FieldWarnings.isDamagedBySpreadsheet(field))
         {
             noteOnce("a field looks like a number that a spreadsheet has rounded, or like one of its errors, and is imported " +
                 "as it is");

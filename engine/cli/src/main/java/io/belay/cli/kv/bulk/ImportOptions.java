@@ -2,14 +2,18 @@ package io.belay.cli.kv.bulk;
 
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 import picocli.CommandLine.Option;
 
 /** The options that say how to read the file of an import. */
 public final class ImportOptions
 {
-    @Option(names = "--format", paramLabel = "csv|json", order = 10,
-        description = "CSV or JSON lines (default: from the file's name or content).")
+    @Option(names = "--format", paramLabel = "csv|json|scan", order = 10,
+        description = "CSV, JSON, or the text that 'belay kv scan' prints (default: CSV or JSON, from the file's name or " +
+            "content).")
     private String formatName;
 
     @Option(names = "--encoding", paramLabel = "NAME", order = 11,
@@ -19,6 +23,11 @@ public final class ImportOptions
     @Option(names = "--delimiter", paramLabel = "CHAR", order = 12,
         description = "Column separator, or 'tab' (default: detects , ; | and tab).")
     private String delimiterName;
+
+    @Option(names = "--quotes", paramLabel = "csv|literal", order = 12,
+        description = "Whether double quotes enclose fields, or are part of the data (default: csv; detected in a file with " +
+            "tabs).")
+    String quotes;
 
     @Option(names = "--header", order = 13, description = "The file has a header, whatever its names are.")
     boolean hasHeader;
@@ -64,20 +73,30 @@ public final class ImportOptions
     byte[] prefix = {};
     boolean isHexKeys;
     boolean isHexValues;
+    boolean isScan;
+    Function<String, byte[]> unescape;
 
     /**
      * Validates the options, and adds those that the command has parsed itself.
      *
+     * @param scanDecoder decodes a key or a value as {@code belay kv scan} prints it.
      * @throws IllegalArgumentException if an option is invalid.
      */
-    public void complete(final Path file, final byte[] keyPrefix, final boolean hasHexKeys, final boolean hasHexValues)
+    public void complete(final Path file, final byte[] keyPrefix, final boolean hasHexKeys, final boolean hasHexValues,
+        final Function<String, byte[]> scanDecoder)
     {
         require(!hasHeader || !hasNoHeader, "--header and --no-header are mutually exclusive: give one of them");
         require(skippedLines >= 0, "--skip-lines must not be negative");
         require(ttlUnit.matches("|ms|s|m|h|d"), "--ttl-unit must be ms, s, m, h or d");
         require(null == delimiterName || delimiterName.matches("tab|\\\\t|[^\"\r\n\\x{10000}-\\x{10FFFF}]"),
             "--delimiter must be 'tab', or one character other than a quote or a line break");
-        format = null == formatName ? FileFormat.of(file) : FileFormat.parse(formatName);
+        require(null == quotes || quotes.matches("csv|literal"), "--quotes must be csv or literal");
+        require(null == formatName || formatName.matches("(?i)csv|json|jsonl|ndjson|scan"),
+            "--format=" + formatName + " is neither csv nor json nor scan");
+        isScan = "scan".equalsIgnoreCase(formatName);
+        require(!isScan || (!hasHeader && Stream.of(delimiterName, quotes, keyColumn, valueColumn, expiryColumn, ttlColumn)
+            .allMatch(Objects::isNull)), "--format scan has fixed columns: omit the options that describe a table");
+        format = null == formatName || isScan ? FileFormat.of(file) : FileFormat.parse(formatName);
         encoding = null == encodingName ? null : charsetOf(encodingName);
         if (null != delimiterName)
         {
@@ -87,6 +106,7 @@ public final class ImportOptions
         prefix = keyPrefix;
         isHexKeys = hasHexKeys;
         isHexValues = hasHexValues;
+        unescape = scanDecoder;
     }
 
     private static Charset charsetOf(final String name)

@@ -59,6 +59,11 @@ final class InputText
         return head;
     }
 
+    boolean hasByteOrderMark()
+    {
+        return markLength > 0;
+    }
+
     /** Returns a reader from the first character after the skipped lines. It need not be closed. */
     Reader newReader() throws IOException
     {

@@ -3,7 +3,7 @@ package io.belay.cli.kv.bulk;
 import java.io.IOException;
 import java.io.Reader;
 
-/** Splits JSON lines into lines, or a JSON array into its elements, with bounded memory. It does not validate the records. */
+/** Splits a sequence of JSON objects, or an array of them, into records, with bounded memory. It does not validate them. */
 final class JsonRecords
 {
     private static final int END = -1;
@@ -19,6 +19,8 @@ final class JsonRecords
     private long recordLine;
     private int depth;
     private boolean isEnded;
+    /** Whether the opening brace of the next record has been read. */
+    private boolean hasBrace;
 
     JsonRecords(final InputText text) throws IOException
     {
@@ -36,7 +38,7 @@ final class JsonRecords
     {
         record.setLength(0);
         recordLine = currentLine;
-        if (isEnded || !(isArray ? readElement() : readLine()))
+        if (isEnded || !(isArray ? readElement() : readObjectOrLine()))
         {
             return null;
         }
@@ -49,15 +51,65 @@ final class JsonRecords
         return record.toString();
     }
 
-    private boolean readLine() throws IOException
+    private boolean readObjectOrLine() throws IOException
     {
-        int character = read();
+        int character = hasBrace ? '{' : read();
+        hasBrace = false;
+        while (' ' == character || '\t' == character || InputText.BYTE_ORDER_MARK.charAt(0) == character)
+        {
+            character = read();
+        }
+
+        if ('{' == character)
+        {
+            readObject();
+            return true;
+        }
+
         for (; END != character && '\n' != character; character = read())
         {
             append(character);
         }
 
         return END != character || !record.isEmpty();
+    }
+
+    /** A broken object ends at a line break within a string, or before a line that can only begin the next object. */
+    private void readObject() throws IOException
+    {
+        boolean isInString = false;
+        boolean isEscaped = false;
+        boolean isLineStart = false;
+        int last = '{';
+        int nesting = 1;
+        append(last);
+        for (int character = read(); END != character; character = read())
+        {
+            hasBrace = isLineStart && '{' == character && ':' != last && 1 == nesting;
+            if (hasBrace || (isInString && '\n' == character))
+            {
+                return;
+            }
+
+            append(character);
+            if (isInString)
+            {
+                isInString = isEscaped || '"' != character;
+                isEscaped = !isEscaped && '\\' == character;
+            }
+            else if (!Character.isWhitespace(character))
+            {
+                isInString = '"' == character;
+                nesting += '[' == character || '{' == character ? 1 : ']' == character || '}' == character ? -1 : 0;
+                last = character;
+            }
+
+            isLineStart = '\n' == character;
+            if (0 == nesting)
+            {
+                return;
+            }
+        }
     }
 
     private boolean readElement() throws IOException

@@ -2,6 +2,7 @@ package io.belay.cli.kv.bulk;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.belay.support.text.JsonText;
 
-/** Reads rows from JSON lines or a JSON array, including exports and the output of {@code belay kv scan --json}. */
+/** Reads rows from JSON objects or an array of them, including exports and the output of {@code belay kv scan --json}. */
 final class JsonRowReader extends RowReader
 {
     /** Members that {@code belay kv scan --json} prints, and that cannot be imported. */
@@ -26,6 +27,10 @@ final class JsonRowReader extends RowReader
     private final String ttlName;
     private final List<String> usedNames;
     private final Map<String, String> members = new HashMap<>();
+    /** The names in the current row that differ from a used name only in letter case. */
+    private final List<String> otherSpellings = new ArrayList<>();
+    /** Maps those of them that stand for a used name to that name. */
+    private final Map<String, String> aliases = new HashMap<>();
     private boolean hasExpiryMember;
     private boolean hasTtlMember;
 
@@ -107,17 +112,53 @@ final class JsonRowReader extends RowReader
         return null == plain ? bytesOf(hex, true) : bytesOf(plain, isHex && !isExport);
     }
 
+    /** A name in another letter case counts only if the row lacks the exact name. */
     private void parse(final String line)
     {
         text.requireDecoded(line);
+        aliases.clear();
+        parseMembers(line);
+        for (final String spelling : otherSpellings)
+        {
+            final String name = usedNameLike(spelling);
+            if (members.containsKey(name))
+            {
+                noteIgnored(spelling);
+            }
+            else
+            {
+                aliases.put(spelling, name);
+            }
+        }
+
+        if (!aliases.isEmpty())
+        {
+            parseMembers(line);
+        }
+    }
+
+    private String usedNameLike(final String spelling)
+    {
+        return usedNames.stream().filter(spelling::equalsIgnoreCase).findFirst().orElse(null);
+    }
+
+    private void noteIgnored(final String name)
+    {
+        noteOnce("ignoring members other than the key, value, expiry and TTL", ", such as " + BadInputException.excerpt(name));
+    }
+
+    private void parseMembers(final String line)
+    {
         members.clear();
+        otherSpellings.clear();
         try (JsonReader json = new JsonReader(new StringReader(line)))
         {
             json.setStrictness(Strictness.STRICT);
             json.beginObject();
             while (json.hasNext())
             {
-                parseMember(json, json.nextName());
+                final String name = json.nextName();
+                parseMember(json, aliases.getOrDefault(name, name));
             }
 
             json.endObject();
@@ -143,19 +184,24 @@ final class JsonRowReader extends RowReader
     {
         if (members.containsKey(name))
         {
-            throw new IllegalArgumentException("the member " + JsonText.quote(name) + " occurs twice: remove one of them");
+            throw new IllegalArgumentException("the member " + JsonText.quote(name) + " occurs twice" +
+                (aliases.isEmpty() ? "" : ", in different letter cases") + ": remove one of them");
         }
 
         if (!usedNames.contains(name))
         {
             json.skipValue();
-            if ("flags".equals(name))
+            if (null != usedNameLike(name))
+            {
+                otherSpellings.add(name);
+            }
+            else if ("flags".equalsIgnoreCase(name))
             {
                 noteOnce("the row looks like one that Consul has exported, but its value is not decoded from Base64");
             }
             else if (!SCAN_MEMBERS.contains(name))
             {
-                noteOnce("ignoring members other than the key, value, expiry and TTL");
+                noteIgnored(name);
             }
 
             return;

@@ -17,6 +17,9 @@ import io.belay.node.config.Durations;
 final class Lifetimes
 {
     private static final Pattern TTL = Pattern.compile("([0-9]{1,18})(?:\\.0+)? ?(ms|[smhd]?)");
+    /** A date, a time, and UTC or an offset. A zone's name counts only after an offset, because names like IST are ambiguous. */
+    private static final Pattern TIME = Pattern.compile("(?i)([0-9]{4})[-/]([0-9]{2})[-/]([0-9]{2})[T ]([0-9:]+(?:[.,][0-9]+)?)" +
+        " ?(?:Z|UTC|GMT|([+-][0-9]{2})|(?:UTC|GMT)?([+-][0-9]{2}):?([0-9]{2})(?: [A-Z]{3,5}| ?\\[[\\w/+-]+])?)");
     private static final long TTL_MS_MAX = TimeUnit.DAYS.toMillis(36_500);
     private static final long EXPIRY_MIN = Timestamps.of(Instant.parse("1975-01-01T00:00:00Z"));
 
@@ -35,8 +38,8 @@ final class Lifetimes
         final long expiry;
         try
         {
-            expiry = text.contains("Z+") ? Hlc.parse(text.strip()) : Timestamps.of(OffsetDateTime.parse(
-                text.strip().replace(' ', 'T').replaceFirst("([+-][0-9]{2})([0-9]{2})$", "$1:$2")).toInstant());
+            expiry = text.contains("Z+") ? Hlc.parse(text.strip()) :
+                Timestamps.of(OffsetDateTime.parse(isoTimeOf(text.strip())).toInstant());
         }
         catch (final DateTimeException | IllegalArgumentException ex)
         {
@@ -51,6 +54,21 @@ final class Lifetimes
         }
 
         return expiry;
+    }
+
+    /** Converts the spellings of databases and programming languages. */
+    private static String isoTimeOf(final String text)
+    {
+        final Matcher time = TIME.matcher(text);
+        if (!time.matches())
+        {
+            return text.replace(' ', 'T');
+        }
+
+        final String offset =
+            null != time.group(6) ? time.group(6) + ':' + time.group(7) : null != time.group(5) ? time.group(5) + ":00" : "Z";
+
+        return time.group(1) + '-' + time.group(2) + '-' + time.group(3) + 'T' + time.group(4).replace(',', '.') + offset;
     }
 
     /** Parses a TTL into milliseconds. The default unit may be empty. */

@@ -33,6 +33,11 @@ public abstract class RowReader
     public static RowReader open(final ImportSource source, final ImportOptions options) throws IOException
     {
         final InputText text = new InputText(source, options.encoding, options.skippedLines);
+        if (options.isScan)
+        {
+            return new ScanRowReader(text, options);
+        }
+
         final boolean isJson = null == options.format ? text.head().stripLeading().matches("(?s)(\\[\\s*)?\\{.*") :
             FileFormat.JSON == options.format;
 
@@ -61,11 +66,22 @@ public abstract class RowReader
     /** Adds a note about the current line, unless an earlier line has caused the same one. */
     final void noteOnce(final String note)
     {
+        noteOnce(note, "");
+    }
+
+    /** @param detail follows the note, and does not count in the comparison with earlier ones. */
+    final void noteOnce(final String note, final String detail)
+    {
         if (!notedKinds.contains(note))
         {
             notedKinds.add(note);
-            notes.add("line " + line() + ", and possibly later ones: " + note);
+            notes.add("line " + line() + ", and possibly later ones: " + note + detail);
         }
+    }
+
+    final void noteMissingLineBreak()
+    {
+        notes.add("the last line has no line break: if the file was cut off, its last value is incomplete");
     }
 
     static byte[] bytesOf(final String field, final boolean isHex)

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import io.belay.cli.journal.print.CsvRows;
+import io.belay.cli.kv.ScanOutput;
 import io.belay.clock.Hlc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,38 @@ class ExportRoundTripTest
         assertSameRows(parse(export(FileFormat.CSV)));
         assertSameRows(parse(export(FileFormat.JSON)));
         assertTrue(cells().stream().flatMap(List::stream).allMatch(new CsvRows()::isSafe));
+    }
+
+    @Test
+    void shouldImportWhatScanPrints() throws IOException
+    {
+        final Random random = new Random(6);
+        addAwkwardRows();
+        add(" ", "");
+        add("escapes", "\u0001".repeat(1_048_000));
+        for (int i = 0; i < 2000; i++)
+        {
+            add(randomBytes(random), randomBytes(random));
+        }
+
+        rows.replaceAll((row) -> new Row(0, row.key, row.value, 0, 0));
+        final String scan = rows.stream().map((row) -> ScanOutput.line(row.key, row.value)).collect(Collectors.joining());
+
+        assertSameRows(parse(scan.getBytes(UTF_8), "--format", "scan"));
+    }
+
+    @Test
+    void shouldImportExportsThatAreJoined() throws IOException
+    {
+        add("key", "value");
+        add("a", "1");
+        final List<String> exports = List.of(
+            new String(export(FileFormat.CSV), UTF_8), new String(export(FileFormat.JSON), UTF_8));
+        rows.addAll(List.copyOf(rows));
+        for (final String export : exports)
+        {
+            assertSameRows(parse(export.repeat(2).getBytes(UTF_8)));
+        }
     }
 
     private static byte[] randomBytes(final Random random)

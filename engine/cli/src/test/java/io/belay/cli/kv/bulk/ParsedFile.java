@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import io.belay.cli.kv.ScanOutput;
 import picocli.CommandLine;
 
 /**
@@ -24,7 +25,7 @@ record ParsedFile(List<Row> rows, String errors, String notes)
     static ImportOptions options(final Path file, final String... args)
     {
         final ImportOptions options = CommandLine.populateCommand(new ImportOptions(), args);
-        options.complete(file, new byte[0], false, false);
+        options.complete(file, new byte[0], false, false, ScanOutput::unescape);
 
         return options;
     }

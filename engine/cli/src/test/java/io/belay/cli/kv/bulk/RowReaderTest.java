@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.belay.clock.Hlc;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +106,93 @@ class RowReaderTest
         parse(TABLE, "--skip-lines", "9000000000").assertError("no rows");
     }
 
+    /** Files with tabs come with and without the quoting of CSV: https://github.com/johnkerl/miller/issues/238. */
+    @Test
+    void shouldDetectWhetherQuotesBetweenTabsAreData() throws IOException
+    {
+        final String joined = "key\tvalue\na\t\"open\nb\tplain\nc\t27\"\n";
+        parse(joined).assertError("line 2: quotes join several lines");
+        assertEquals("a=\"open b=plain c=27\"", parse(joined, "--quotes", "literal").text());
+        assertEquals("a=open\nb\tplain\nc\t27", parse(joined, "--quotes", "csv").text());
+        parse(joined.replace('\t', ',')).assertNote("quotes join several lines").text();
+
+        assertEquals("a=two\nlines b=5\" c=x", parse("key\tvalue\na\t\"two\nlines\"\nb\t\"5\"\"\"\nc\t\"x\"\n")
+            .assertNote("--quotes literal").text());
+        assertEquals("a=\"A\" shares", parse("key\tvalue\na\t\"A\" shares\n").assertNote("line 2 does not follow").text());
+        assertEquals("\"A\" shares=\"open", parse("\"A\" shares\t\"open\n", "--no-header").text());
+        assertEquals("a=x\ty", parse("\"a\",\"x\ty\"\n", "--no-header").text());
+        assertTrue(parse("key\tvalue\na\t\"x\"\n" + "b\t1\n".repeat(100) + "c\t\"A\" shares\n").text().startsWith("a=\"x\" "));
+        parse("key\tvalue\na\t\"A\" shares\n", "--quotes", "csv").assertError("text after a closing quote");
+    }
+
+    @Test
+    void shouldNotImportHeadersOrTheirUnderlines() throws IOException
+    {
+        final String quoted = "\uFEFF" + TABLE.replaceAll("[^,\n]+", "\"$0\"");
+        for (final String second : List.of(TABLE, quoted, TABLE.replace("key,value\n", "KEY,Value\n===,===\n")))
+        {
+            assertEquals(ROWS + " " + ROWS, parse(TABLE + second).assertNote("line 4, and possibly later ones: ignoring").text());
+        }
+
+        parse(TABLE + "value,key\n1,a\n").assertError("line 4: the row is a header with the columns in another order");
+        for (final String table : List.of("key,value\n---,-----\na,1\n", " key | value\n-----+------\n a | 1\n",
+            "| key | value |\n|:---|---:|\n| a | 1 |\n"))
+        {
+            assertEquals("a=1", parse(table).assertNote("underlines the header").text());
+        }
+
+        assertEquals("key=key ---=---", parse("key,value\nkey,key\n---,---\n").text());
+        assertEquals("key=value", parse("key,value\nkey,value\n", "--no-header", "--skip-lines", "1").text());
+    }
+
+    @Test
+    void shouldNameInvisibleCharacters() throws IOException
+    {
+        assertEquals("anna\u00A0=1", parse("key,value\nanna\u00A0,1\n").assertNote("part of the key: remove U+00A0").text());
+        parse("key,value\nan\u200Bna,1\n").assertNote("part of the key: remove U+200B");
+        parse("a,1\n\uFEFFb,2\n", "--no-header").assertNote("part of the key: remove U+FEFF");
+        parse("key,value\na,100\u202F\n").assertNote("part of the value: remove U+202F");
+        assertEquals("", parse("key,value\nZ\u00FCrich HB,1\u00A0000\n").notes());
+    }
+
+    @Test
+    void shouldReadTheOutputOfScanOnlyInItsOwnFormat() throws IOException
+    {
+        final String scan = "a\tC:\\\\dir\nb\ttwo\\nlines\nc\t\"quoted\"\n \t\n";
+
+        assertEquals("a=C:\\dir b=two\nlines c=\"quoted\"  =", parse(scan, "--format", "scan").text());
+        parse(scan).assertError("pass --format scan");
+        parse(scan, "--no-header").assertNote("pass --format scan");
+        parse("a\nb\t\\q\n", "--format", "scan").assertError("line 1: expected a key, a tab and a value");
+        parse("a\t1\nb\t\\q\n", "--format", "scan").assertError("line 2: unknown escape");
+        parse("a\t1", "--format", "scan").assertNote("if the file was cut off");
+    }
+
+    @Test
+    void shouldReadJsonObjectsOnAnyNumberOfLines() throws IOException
+    {
+        final String objects = "{\n  \"key\": \"a\",\n  \"other\":\n{\"x\": [\n{}]},\n  \"value\": \"}\\\"\"\n}\n" +
+            "\uFEFF{\"key\":\"b\",\"value\":2}{\"key\":\"c\",\"value\":3}\n";
+
+        assertEquals("a=}\" b=2 c=3", parse(objects).assertNote("such as \"other\"").text());
+        assertEquals(List.of(1L, 8L, 8L), parse(objects).rows().stream().map((row) -> row.line).toList());
+        parse(objects.substring(0, objects.indexOf("\n}"))).assertError("line 1: ");
+        assertEquals(List.of("line 1", "line 3", "line 4"),
+            parse("{\"key\":\"a\",\n{\"key\":\"b\",\"value\":1}\n{\"key\":\"c\n{}\n").errors().lines()
+            .map((error) -> error.substring(0, error.indexOf(':'))).toList());
+    }
+
+    @Test
+    void shouldMatchJsonMembersInAnyLetterCaseButPreferTheExactOne() throws IOException
+    {
+        final ParsedFile parsed = parse("[{\"Key\":\"a\",\"VALUE\":1,\"TTL\":\"1s\"}]");
+
+        assertEquals(List.of("a=1", "", 1000L), List.of(parsed.text(), parsed.notes(), parsed.rows().get(0).ttlMs));
+        assertEquals("a=1", parse("{\"Value\":{},\"key\":\"a\",\"value\":1}").assertNote("such as \"Value\"").text());
+        parse("{\"key\":\"a\",\"Value\":1,\"VALUE\":2}").assertError("occurs twice, in different letter cases");
+        parse("[{\"Key\":\"a\",\"Flags\":0,\"Value\":\"NQ==\"}]").assertNote("not decoded from Base64");
+    }
+
     @Test
     void shouldCountBlankValues() throws IOException
     {
@@ -166,12 +254,15 @@ class RowReaderTest
     void shouldParseExpiriesAndTtlsOnlyIfTheyAreUnambiguous() throws IOException
     {
         for (final String time : List.of(
-            "2999-11-21T09:30:00Z", "2999-11-21 09:30:00+00:00", "2999-11-21T15:00+0530", "2999-11-21T09:30:00.000Z+0"))
+            "2999-11-21T09:30:00Z", "2999-11-21 09:30:00+00:00", "2999-11-21T15:00+0530", "2999-11-21T09:30:00.000Z+0",
+            "2999-11-21 09:30:00 UTC", "2999-11-21 10:30:00.000 +01:00", "2999-11-21 04:30:00-05", "2999/11/21 09:30 GMT",
+            "2999-11-21 10:30:00 +0100 CET", "2999-11-21T10:30:00.0+01:00[Europe/Zurich]", "2999-11-21 10:30 UTC+01:00"))
         {
             assertEquals(Hlc.parse("2999-11-21T09:30:00Z"), parse("key,value,expiry\na,1," + time).rows().get(0).expiry, time);
         }
 
-        for (final String time : List.of("01/02/2999", "2999-11-21 09:30:00", "46000.5", "9999-12-31T00:00:00Z"))
+        for (final String time : List.of("01/02/2999", "2999-11-21 09:30:00", "46000.5", "9999-12-31T00:00:00Z",
+            "2999-11-21 09:30:00 IST", "2999-11-21 09:30:00 GMT+1"))
         {
             parse("key,value,expiry\na,1," + time).assertError("line 2: the expiry");
         }
@@ -211,7 +302,7 @@ class RowReaderTest
             {"key":"a"}
             {"key":"a","value":{}}
             {"key":"a","value":"1","value":"2"}
-            {"key":"a","value":"1"}{"key":"b","value":"2"}
+            {"key":"a","value":"1"} and more
             {"key":"a","value":"\\ud800"}
             {"key":"a","valueHex":"f"}
             {"key":"a","value":"1""");
@@ -262,15 +353,35 @@ class RowReaderTest
     void shouldOnlyReportErrorsForRandomInput() throws IOException
     {
         final Random random = new Random(4);
-        final List<String> heads = List.of("", "key,value,ttl\n", "key;value;expiry;belay_export\n", "{\"key\":", "[{");
+        final List<String> heads = List.of("", "key,value,ttl\n", "key;value;expiry;belay_export\n", "{\"key\":", "[{",
+            "key\tvalue\n", "a\t");
         final List<String> tokens = List.of("\"", ",", ";", "\r", "\n", " ", "a", "1", "s", "\0", "\u00FF", "\\", "u",
-            "{", "}", "[", ":", "\"value\":", "text:", "hex:", "continued", "sep=", "2999-11-21T09:30:00Z", "+");
+            "{", "}", "[", ":", "\"value\":", "text:", "hex:", "continued", "sep=", "2999-11-21T09:30:00Z", "+",
+            "\t", "---", "key", "value", "\"Value\":");
         for (int i = 0; i < 1500; i++)
         {
             final String text = heads.get(i % heads.size()) + randomText(random, tokens, 12);
-            final ParsedFile parsed = parse(text.getBytes(ISO_8859_1), 0 == i % 10 ? "--no-header" : "--keep-spaces");
+            final ParsedFile parsed = parse(text.getBytes(ISO_8859_1),
+                0 == i % 10 ? "--no-header" : 1 == i % 10 ? "--format=scan" : "--keep-spaces");
 
             assertNotEquals(parsed.errors().isEmpty(), parsed.rows().isEmpty(), text);
+        }
+    }
+
+    @Test
+    void shouldNeverMisreadUnquotedTabSeparatedRowsSilently() throws IOException
+    {
+        final Random random = new Random(5);
+        for (int i = 0; i < 300; i++)
+        {
+            final List<String> rows = IntStream.range(0, 4)
+                .mapToObj((row) -> "k" + row + "=" + randomText(random, List.of("\"", "\"", "a", ",", "\\n"), 3)).toList();
+            final String table = "key\tvalue\n" + String.join("\n", rows).replace('=', '\t') + "\n";
+            final ParsedFile parsed = parse(table);
+
+            assertEquals(String.join(" ", rows), parse(table, "--quotes", "literal").text());
+            assertTrue(parsed.errors().contains("--quotes") || String.join(" ", rows).equals(parsed.text()) ||
+                (4 == parsed.rows().size() && parsed.notes().contains("--quotes literal")), table);
         }
     }
 
