@@ -249,7 +249,7 @@ final class SimShardReplicas implements SimStoreReplica.Observer
 
         final List<Holding> holdings = table.holdings().values();
         clock = store.state().clock();
-        historyAfter = holdings.stream().mapToLong(Holding::lostUpTo).reduce(store.state().compacted(), Math::max);
+        historyAfter = holdings.stream().mapToLong(Holding::historyAfter).reduce(store.state().compacted(), Math::max);
         hasUnfinishedWork = !store.locks().isEmpty() || store.hasDecisions() || store.routing().hasOperation() ||
             holdings.stream().anyMatch((holding) -> Holding.Status.FENCED == holding.status());
     }

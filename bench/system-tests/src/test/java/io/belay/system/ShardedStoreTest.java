@@ -14,11 +14,13 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Change;
 import io.belay.kv.KeyOwner;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
 import io.belay.kv.ShardPlan;
 import io.belay.kv.ShardPlanner;
+import io.belay.kv.View;
 import io.belay.kv.Watch;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
@@ -36,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -108,6 +111,43 @@ class ShardedStoreTest
         assertEquals(List.of(STORE), store.shards().map().shards());
         assertEquals(5, writer.deletePrefix(new byte[0], null));
         assertEquals(5, StoreCalls.take(watch, 5).size());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepTheHistoryOfARangeThatReturnsInFormat5()
+    {
+        StoreCalls.awaitEqual(store);
+        store.upgrade(5, Set.of());
+        final List<Long> timestamps = new ArrayList<>(List.of(store.put("zoe", "0")));
+        store.put("old", "1");
+        store.delete("old");
+        final View pinned = store.current();
+        pinned.pin(Duration.ofMinutes(5));
+        for (final String shard : List.of("third", "second", STORE, "second", STORE))
+        {
+            change((planner) -> STORE.equals(shard) ? planner.merge(bytes("m")) : planner.split(bytes("m"), shard));
+            timestamps.add(store.put("zoe", Integer.toString(timestamps.size())));
+        }
+
+        for (final BelayStore reader : List.of(store, cluster.stores().connect(STORE)))
+        {
+            for (int i = 0; i < timestamps.size(); i++)
+            {
+                assertEquals(List.of("zoe=" + i), text(reader.at(timestamps.get(i)).scan(Range.all())));
+            }
+
+            final List<Change> writes = new ArrayList<>();
+            reader.current().history(bytes("zoe"), writes::add);
+            reader.current().history(bytes("old"), writes::add);
+            reader.current().history(bytes("never written"), writes::add);
+            assertEquals("[PUT zoe=5, PUT zoe=4, PUT zoe=3, PUT zoe=2, PUT zoe=1, PUT zoe=0, DELETE old, PUT old=1]",
+                writes.toString());
+            assertEquals("[PUT old=1, DELETE old, PUT zoe=1, PUT zoe=2, PUT zoe=3, PUT zoe=4, PUT zoe=5]",
+                StoreCalls.take(reader.watch(Range.all(), timestamps.get(0)), 7).toString());
+        }
+
+        assertEquals("0", pinned.get("zoe").text());
     }
 
     @Test

@@ -169,7 +169,7 @@ final class RoutedRead
         final long at = ReadMode.AT == mode ? timestamp : timestampMax;
         for (int i = 0; Long.MAX_VALUE != at && null != shard.ranges.table() && i < PREDECESSORS_MAX; i++)
         {
-            final Holding holding = cut(shard.ranges.table().holdings());
+            final Holding holding = cut(shard.ranges.table().holdings()).at(at);
             if (!holding.isBeforeAcquisition(at))
             {
                 return;

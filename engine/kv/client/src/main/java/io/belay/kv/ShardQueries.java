@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.Holding;
+import io.belay.kv.wire.RangeTable;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
@@ -76,6 +78,44 @@ final class ShardQueries
         while (connection.nanoTime() - startNs < connection.timeoutNs());
 
         throw connection.failures.unsettled();
+    }
+
+    /**
+     * Returns the last timestamp of a key before it moved to the shard that serves it at a given one. Returns 0 if it has not
+     * moved there, or if the previous shard has been removed from the store.
+     *
+     * @throws StoreException with {@link Result#COMPACTED} if the shard may have compacted writes that followed the move.
+     */
+    static long acquiredAt(final Connection connection, final byte[] key, final long timestamp)
+    {
+        if (!connection.router.isSharded())
+        {
+            return 0;
+        }
+
+        final ShardConnection shard = readAt(connection, key, timestamp);
+        final RangeTable table = RangeTable.decode(inspect(connection, shard, ReadSubject.RANGES, ReadMode.APPLIED).record());
+        final Holding holding = null == table ? Holding.NONE : table.holdings().valuesIn(key, key).get(0).at(timestamp);
+        final StoreReplicaConnection replica = shard.replicas.selected();
+        if (0 == holding.since() || !holding.serves(timestamp) || null == replica ||
+            !replica.shardInfo().markets().contains(connection.router.marketOf(holding.predecessor())))
+        {
+            return 0;
+        }
+
+        readAt(connection, key, holding.since() + 1);
+
+        return holding.since();
+    }
+
+    /** Checks that a key can be read at a timestamp, and returns the shard that serves it. */
+    private static ShardConnection readAt(final Connection connection, final byte[] key, final long timestamp)
+    {
+        connection.beginRead(ReadKind.GET, 1, true, 0).start(ReadMode.AT, timestamp, key, NONE);
+        connection.awaitRead();
+        connection.read.page.open(timestamp);
+
+        return connection.read.shard;
     }
 
     /** Reads a whole list of a shard. */

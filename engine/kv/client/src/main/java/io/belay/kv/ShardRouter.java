@@ -282,7 +282,7 @@ final class ShardRouter
             final RangeMap<Holding> holdings = table.holdings();
             for (int i = holdings.indexOf(range.from); i <= holdings.indexBefore(range.to); i++)
             {
-                final Holding holding = holdings.value(i);
+                final Holding holding = holdings.value(i).at(until);
                 if (holding.since() > timestamp && holding.since() < until)
                 {
                     visit(shard(holding.predecessor()), range.within(holdings, i), holding.since());

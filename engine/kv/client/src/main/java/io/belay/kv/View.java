@@ -309,12 +309,21 @@ public final class View extends Reads
     {
         final List<Item> items = new ArrayList<>(1);
         readPage(ReadKind.NEWEST, Keys.checked(key), NONE, 1, false, items);
-        while (!items.isEmpty() && handler.test(new Change(items.get(0))))
+        long at = timestamp;
+        while (items.isEmpty() || handler.test(new Change(items.get(0))))
         {
-            final View earlier = new View(connection, ReadMode.AT, items.remove(0).timestamp() - 1, purpose);
             try
             {
-                earlier.readPage(ReadKind.NEWEST, key, NONE, 1, false, items);
+                // A deleted key does not move, so its writes may be in a shard that has held it before.
+                final long emptyAt = at;
+                at = !items.isEmpty() ? items.remove(0).timestamp() - 1 :
+                    connection.withLock(() -> ShardQueries.acquiredAt(connection, key, emptyAt));
+                if (0 == at)
+                {
+                    return;
+                }
+
+                new View(connection, ReadMode.AT, at, purpose).readPage(ReadKind.NEWEST, key, NONE, 1, false, items);
             }
             catch (final StoreException ex)
             {

@@ -1,5 +1,9 @@
 package io.belay.kv.wire;
 
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.List;
+
 /**
  * A shard's own record of the ranges that it holds. It is the authority; the shard map and the clients' caches only follow it.
  *
@@ -25,6 +29,17 @@ public record RangeTable(long version, long lastTransfer, RangeMap<Holding> hold
             .anyMatch((holding) -> Holding.Status.INCOMING == holding.status() && transfer == holding.transfer());
     }
 
+    public boolean hasEarlierHoldings()
+    {
+        return holdings.values().stream().anyMatch((holding) -> null != holding.earlier());
+    }
+
+    /** Returns the table as a client of release f33dd25b can decode it. */
+    public RangeTable withoutEarlierHoldings()
+    {
+        return new RangeTable(version, lastTransfer, holdings.updateAll((holding) -> holding.withEarlier(List.of())));
+    }
+
     public byte[] encode()
     {
         return Records.encode(this, (table, out) ->
@@ -32,12 +47,30 @@ public record RangeTable(long version, long lastTransfer, RangeMap<Holding> hold
             out.writeLong(version);
             out.writeLong(lastTransfer);
             holdings.write(out, Holding::write);
+            if (hasEarlierHoldings())
+            {
+                holdings.combine(holdings, (holding, same) -> holding.earlierHoldings())
+                    .write(out, (earlier, target) -> Records.writeList(earlier, target, Holding::write));
+            }
         });
     }
 
     /** Returns null if the bytes are malformed. */
     public static RangeTable decode(final byte[] bytes)
     {
-        return Records.decode(bytes, (in) -> new RangeTable(in.readLong(), in.readLong(), RangeMap.read(in, Holding::read)));
+        return Records.decode(bytes, (in) -> new RangeTable(in.readLong(), in.readLong(), readHoldings(in)));
+    }
+
+    private static RangeMap<Holding> readHoldings(final DataInput in) throws IOException
+    {
+        final RangeMap<Holding> holdings = RangeMap.read(in, Holding::read);
+
+        return !Records.hasMore(in) ? holdings : holdings.combine(RangeMap.read(in, (source) ->
+        {
+            final List<Holding> earlier = Records.readList(source, Holding::read);
+            Records.require(earlier.size() <= Holding.EARLIER_MAX);
+
+            return earlier;
+        }), Holding::withEarlier);
     }
 }

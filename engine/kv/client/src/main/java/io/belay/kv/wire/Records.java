@@ -70,6 +70,12 @@ public final class Records
         }
     }
 
+    /** Returns whether the record that {@link #decode} is reading has further bytes. */
+    static boolean hasMore(final DataInput in) throws IOException
+    {
+        return in instanceof DataInputStream stream && stream.available() > 0;
+    }
+
     public static void writeKey(final byte[] key, final DataOutput out) throws IOException
     {
         out.writeShort(key.length);

@@ -7,8 +7,10 @@ public final class StoreFormat
     public static final int OLDEST = 3;
     /** The format of release f33dd25b. Stores are created in it, and upgraded to it, unless another one is requested. */
     public static final int DEFAULT = 4;
-    /** The first format in which no key expires early, whatever the clocks do. Otherwise it equals format 4. */
+    /** The first format in which no key expires early, whatever the clocks do. */
     public static final int STRICT_TTLS = 5;
+    /** The first format in which a range keeps its history when it returns to a shard. */
+    public static final int EARLIER_HOLDINGS = 5;
     /** The newest format that this version can apply. */
     public static final int NEWEST = STRICT_TTLS;
 
@@ -42,6 +44,8 @@ public final class StoreFormat
     public static final long SKEW_MS_MAX = 60_000;
 
     private static final long RELEASED_SESSION_MAX = 1L << 62;
+    /** Release f33dd25b does not set this bit in its session ids. */
+    private static final long EARLIER_HOLDINGS_BIT = 1L << 61;
 
     private StoreFormat()
     {
@@ -59,12 +63,18 @@ public final class StoreFormat
     /** Derives a client's session id from a random number. It is above all ids that release 4599dc31 chooses. */
     public static long sessionOf(final long random)
     {
-        return RELEASED_SESSION_MAX + 1 + (random >>> 3);
+        return (RELEASED_SESSION_MAX + 1 + (random >>> 3)) | EARLIER_HOLDINGS_BIT;
     }
 
     /** Returns whether a session belongs to a client that can route keys, which one of release 4599dc31 cannot. */
     public static boolean supportsShards(final long session)
     {
         return session > RELEASED_SESSION_MAX;
+    }
+
+    /** Returns whether a session belongs to a client that can follow the earlier holdings of a range. */
+    public static boolean supportsEarlierHoldings(final long session)
+    {
+        return supportsShards(session) && 0 != (session & EARLIER_HOLDINGS_BIT);
     }
 }

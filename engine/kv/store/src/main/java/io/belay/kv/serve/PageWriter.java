@@ -82,11 +82,11 @@ final class PageWriter
         read.wrapTo(to);
         if (ReadKind.SCAN == read.kind() || ReadKind.REVERSE_SCAN == read.kind())
         {
-            store.scan(from, to, ReadKind.REVERSE_SCAN == read.kind(), at, onKey);
+            store.versions().scan(from, to, ReadKind.REVERSE_SCAN == read.kind(), at, onKey);
         }
         else if (Keys.isKey(from))
         {
-            final DirectBuffer version = ReadKind.NEWEST == read.kind() ? lastWritten() : store.get(from, at);
+            final DirectBuffer version = ReadKind.NEWEST == read.kind() ? lastWritten() : store.versions().get(from, at);
             if (ReadKind.NEWEST == read.kind() ? null != version : store.isAlive(version, at))
             {
                 add(from, version, read.valueOffset());
@@ -118,9 +118,10 @@ final class PageWriter
     /** Returns the version that a client has last written, which excludes the tombstone of an expiry. */
     private DirectBuffer lastWritten()
     {
-        final DirectBuffer version = store.get(from, at);
+        final DirectBuffer version = store.versions().get(from, at);
 
-        return null != version && Version.isExpiryTombstone(version) ? store.get(from, Version.timestamp(version) - 1) : version;
+        return null != version && Version.isExpiryTombstone(version) ?
+            store.versions().get(from, Version.timestamp(version) - 1) : version;
     }
 
     /**

@@ -31,6 +31,8 @@ final class PendingRead
     /** The clock when a linearizable read was found to be current, and the timestamp chosen for the read; 0 before that. */
     long arrivalClock;
     long chosenTimestamp;
+    /** False for a client of release f33dd25b, which would not ask all shards that have held a range before it returned. */
+    boolean supportsEarlierHoldings;
     boolean isWatch;
     boolean isKeysOnly;
     /** With {@link #lastKey}, the position up to which a watch has received the changes. */

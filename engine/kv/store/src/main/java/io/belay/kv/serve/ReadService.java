@@ -104,6 +104,7 @@ final class ReadService
             // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
             read.readBarrier = ReadMode.CURRENT == readRequest.mode() ? read.readBarrier : 0;
             read.isWatch = false;
+            read.supportsEarlierHoldings = StoreFormat.supportsEarlierHoldings(readRequest.session());
             read.setRouting(envelope);
             read.request.putBytes(0, message, 0, message.capacity());
             readRequest.wrapAndApplyHeader(read.request, 0, header).wrapFrom(read.from);
@@ -125,6 +126,7 @@ final class ReadService
             watchRequest.wrapAndApplyHeader(watch.request, 0, header);
             watch.readBarrier = 0;
             watch.isWatch = true;
+            watch.supportsEarlierHoldings = StoreFormat.supportsEarlierHoldings(watchRequest.session());
             watch.isKeysOnly = BooleanType.T == watchRequest.keysOnly();
             watch.timestamp = watchRequest.timestamp();
             watch.deadlineNs = timeNs + TimeUnit.MILLISECONDS.toNanos(Math.min(WAIT_MS_MAX, watchRequest.waitMs()));

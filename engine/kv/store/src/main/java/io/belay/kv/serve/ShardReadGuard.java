@@ -99,22 +99,30 @@ final class ShardReadGuard
         final int last = isRange ? Math.max(first, holdings.indexBefore(read.to)) : first;
         for (int i = first; i <= last; i++)
         {
-            final Holding holding = holdings.value(i);
+            final Holding current = holdings.value(i);
+            final boolean isInEarlier = read.supportsEarlierHoldings && current.isInEarlier(read.chosenTimestamp);
+            final Holding holding = isInEarlier ? current.at(read.chosenTimestamp) : current;
             if (read.chosenTimestamp <= holding.lostUpTo())
             {
                 return pages.refuse(out, read.ticket, KvCode.COMPACTED, holding.lostUpTo() + 1);
             }
 
-            if (!holding.serves(read.chosenTimestamp) || !holding.serves(newestWanted))
+            // Each earlier holding is archived separately. A client that has the range table asks for one at a time.
+            if (!holding.serves(read.chosenTimestamp) || !holding.serves(newestWanted) || (isInEarlier && first != last))
             {
                 return refuse(out, read, ResultCode.WRONG_SHARD);
+            }
+
+            if (isInEarlier && current.isArchiving())
+            {
+                return ReadService.NOT_YET;
             }
         }
 
         return !isRange && routing.unroutable().contains(read.from) ? refuse(out, read, ResultCode.UNROUTABLE) : PERMITTED;
     }
 
-    /** Returns {@link #PERMITTED} or the length of a response. A watch gets the changes that this shard has made in its range. */
+    /** Returns a verdict like {@link #checkRead}. A watch gets the changes that this shard has made in its range. */
     int checkWatch(final MutableDirectBuffer out, final PendingRead watch)
     {
         if (isOutdated(watch))
@@ -125,9 +133,16 @@ final class ShardReadGuard
         final RangeMap<Holding> holdings = routing.table().holdings();
         for (int i = holdings.indexOf(watch.from); routing.isSharded() && i <= holdings.indexBefore(watch.to); i++)
         {
-            if (watch.timestamp < holdings.value(i).lostUpTo())
+            final Holding holding = holdings.value(i);
+            final long historyAfter = watch.supportsEarlierHoldings ? holding.historyAfter() : holding.lostUpTo();
+            if (watch.timestamp < historyAfter)
             {
-                return pages.refuse(out, watch.ticket, KvCode.COMPACTED, holdings.value(i).lostUpTo());
+                return pages.refuse(out, watch.ticket, KvCode.COMPACTED, historyAfter);
+            }
+
+            if (watch.timestamp < holding.lostUpTo() && holding.isArchiving())
+            {
+                return ReadService.NOT_YET;
             }
         }
 

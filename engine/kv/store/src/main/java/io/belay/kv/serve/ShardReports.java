@@ -47,7 +47,8 @@ final class ShardReports
         pages.begin();
         switch (read.subject)
         {
-            case RANGES -> addParts(routing.table().version(), routing.table().encode(), read.from);
+            case RANGES -> addParts(routing.table().version(),
+                (read.supportsEarlierHoldings ? routing.table() : routing.table().withoutEarlierHoldings()).encode(), read.from);
             case MAP -> addParts(routing.mapVersion(), routing.map(), read.from);
             case LOCKS -> addLocks(read.from);
             case HEAT -> heat.addSummaries(read.from, pages);

@@ -1,5 +1,6 @@
 package io.belay.kv.state;
 
+import io.belay.kv.wire.StoreFormat;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -90,10 +91,15 @@ public final class ChangeCursor
         return key;
     }
 
-    /** Looks up the version that the change has written. */
+    /** Looks up the version that the change has written. Returns null for an entry of the {@link VersionArchive}. */
     public DirectBuffer version()
     {
-        final DirectBuffer version = store.get(key, timestamp);
+        if (store.state().format >= StoreFormat.EARLIER_HOLDINGS && VersionHistory.isArchived(cursor.value()))
+        {
+            return null;
+        }
+
+        final DirectBuffer version = store.versions().get(key, timestamp);
         if (null == version || timestamp != Version.timestamp(version))
         {
             throw new CorruptStoreException("the history refers to a missing version");

@@ -1,6 +1,8 @@
 package io.belay.kv.state;
 
+import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.RangeMap;
 import org.agrona.DirectBuffer;
 
 /**
@@ -24,8 +26,8 @@ public final class ChangeFinder
     }
 
     /**
-     * Moves a cursor forward, but not past a change of a range. The shard must not have deleted the range since the cursor's
-     * position. If the range has more keys than the limit, the cursor only moves to the next change of any key.
+     * Moves a cursor forward, but not past a change of a range. If the range has more keys than the limit, or its current
+     * versions do not lead back to the cursor's position, the cursor only moves to the next change of any key.
      *
      * @return whether the cursor is at a change.
      */
@@ -35,10 +37,27 @@ public final class ChangeFinder
         foundTimestamp = Version.NEVER;
         keysMax = keyCountMax;
         keyCount = 0;
+        if (isInEarlierHolding(from, to))
+        {
+            return cursor.next();
+        }
+
         store.scan(from, to, false, Version.NEVER, onKey);
 
         return keyCount > keysMax ? cursor.next() :
             Version.NEVER != foundTimestamp && cursor.seekTo(foundTimestamp, foundKey.first(foundLength));
+    }
+
+    private boolean isInEarlierHolding(final DirectBuffer from, final DirectBuffer to)
+    {
+        final RangeMap<Holding> holdings = store.routing().table().holdings();
+        boolean isInEarlier = false;
+        for (int i = holdings.indexOf(from); store.routing().hasEarlierHoldings() && i <= holdings.indexBefore(to); i++)
+        {
+            isInEarlier |= holdings.value(i).isInEarlier(position.timestamp());
+        }
+
+        return isInEarlier;
     }
 
     private boolean onKey(final DirectBuffer key, final DirectBuffer newest)

@@ -64,7 +64,8 @@ final class RangeRepair
             return ResultCode.CONFLICT;
         }
 
-        routing.setTable(transfer, routing.table().holdings().update(from, to, change));
+        routing.setTable(transfer,
+            routing.table().holdings().update(from, to, (holding) -> change.apply(holding).replacing(holding)));
 
         return ResultCode.DONE;
     }

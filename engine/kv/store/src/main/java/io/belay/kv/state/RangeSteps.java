@@ -18,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Applies the steps that move a range between shards: BEGIN at the destination, FENCE and RELEASE at the source, and ACQUIRE at
@@ -112,7 +113,8 @@ final class RangeSteps
 
     private void update(final UnaryOperator<Holding> change)
     {
-        routing.setTable(Math.max(transfer, routing.table().lastTransfer()), routing.table().holdings().update(from, to, change));
+        routing.setTable(Math.max(transfer, routing.table().lastTransfer()),
+            routing.table().holdings().update(from, to, (holding) -> change.apply(holding).replacing(holding)));
     }
 
     private void updateAll(final UnaryOperator<Holding> change)
@@ -133,7 +135,7 @@ final class RangeSteps
         return 0 != routing.table().version();
     }
 
-    /** The result has a count of 1 while old keys of the range are being deleted, and the step must then be repeated. */
+    /** The result has a count of 1 while old keys of the range are being deleted or archived. The step must then be repeated. */
     private ResultCode begin()
     {
         if (isAll(Status.INCOMING) || transfer <= routing.table().lastTransfer())
@@ -152,13 +154,14 @@ final class RangeSteps
         }
 
         pins.removeEnded(false);
-        if (holdings().stream().anyMatch((holding) -> Status.RELEASED == holding.status() && pins.oldest() <= holding.until()))
+        final UnaryOperator<Holding> clear = canKeepHistory() ? this::startArchiving : RangeSteps::startPurge;
+        if (holdings().stream().anyMatch((holding) -> losesPinnedHistory(holding, clear.apply(holding))))
         {
             return ResultCode.LOCKED;
         }
 
         discardImports(transfer - 1);
-        routing.setTable(routing.table().lastTransfer(), routing.table().holdings().update(from, to, RangeSteps::startPurge));
+        routing.setTable(routing.table().lastTransfer(), routing.table().holdings().update(from, to, clear));
         if (purge(from, to) || !makeRoomInTable())
         {
             result.count = 1;
@@ -170,6 +173,26 @@ final class RangeSteps
         state.importCount = 0;
 
         return ResultCode.DONE;
+    }
+
+    /** Earlier holdings may double the size of the table, and must not leave it too full for further transfers. */
+    private boolean canKeepHistory()
+    {
+        return state.format >= StoreFormat.EARLIER_HOLDINGS &&
+            routing.table().encode().length <= StoreFormat.ROUTING_BYTES_MAX / 4;
+    }
+
+    private boolean losesPinnedHistory(final Holding before, final Holding after)
+    {
+        return after.historyAfter() > before.historyAfter() && pins.oldest() <= after.historyAfter();
+    }
+
+    /** Makes a released holding an earlier one, and forgets those that compaction has passed. */
+    private Holding startArchiving(final Holding holding)
+    {
+        return Status.RELEASED != holding.status() ? holding :
+            startPurge(holding).withEarlier(Stream.concat(Stream.of(holding), holding.earlierHoldings().stream())
+            .takeWhile((each) -> each.until() >= state.compacted).limit(Holding.EARLIER_MAX).toList());
     }
 
     private static Holding startPurge(final Holding holding)
@@ -355,7 +378,7 @@ final class RangeSteps
         {
             if (Status.PURGING == holdings.value(i).status())
             {
-                if (eraseSome(holdings.from(i), holdings.to(i)))
+                if (eraseSome(holdings.from(i), holdings.to(i), holdings.value(i)))
                 {
                     routing.setTable(routing.table().lastTransfer(), holdings.update(
                         holdings.from(i), holdings.to(i), (holding) -> holding.with(Status.ELSEWHERE, holding.transfer())));
@@ -369,7 +392,7 @@ final class RangeSteps
     }
 
     /** Returns whether the range is empty now. */
-    private boolean eraseSome(final byte[] start, final byte[] end)
+    private boolean eraseSome(final byte[] start, final byte[] end, final Holding holding)
     {
         final List<DirectBuffer> keys = new ArrayList<>();
         final MutableLong remainingBytes = new MutableLong(TransactionValidator.replacedBytesMax(state));
@@ -379,7 +402,7 @@ final class RangeSteps
 
             return remainingBytes.addAndGet(-version.capacity()) > 0 && keys.size() < PURGE_KEYS_MAX;
         });
-        keys.forEach(store::erase);
+        keys.forEach(holding.isArchiving() ? (key) -> store.archive(key, holding.until()) : store::erase);
 
         return remainingBytes.get() > 0 && keys.size() < PURGE_KEYS_MAX;
     }

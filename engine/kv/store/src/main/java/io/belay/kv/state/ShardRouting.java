@@ -25,6 +25,7 @@ public final class ShardRouting
     private UnroutableRanges unroutable;
     private byte[] map;
     private boolean isSharded;
+    private boolean hasEarlierHoldings;
 
     ShardRouting(final VersionedStore store)
     {
@@ -50,6 +51,12 @@ public final class ShardRouting
     private void onChanged()
     {
         isSharded = !table.isOriginal() || !UnroutableRanges.NONE.equals(unroutable);
+        hasEarlierHoldings = table.hasEarlierHoldings();
+    }
+
+    boolean hasEarlierHoldings()
+    {
+        return hasEarlierHoldings;
     }
 
     /** Returns whether any key or any part of the history is not served here, so that clients must route. */

@@ -131,6 +131,19 @@ final class VersionHistory
         putRun(version, Version.timestamp(version), 1, 0);
     }
 
+    /** Marks a version whose entry is not a change. No other version has a run of height 0. */
+    static void markArchived(final MutableDirectBuffer version)
+    {
+        version.putByte(HEIGHT_OFFSET, (byte)0);
+        Version.putHash(version);
+    }
+
+    /** Returns whether the value of an entry belongs to the {@link VersionArchive}. */
+    static boolean isArchived(final DirectBuffer stored)
+    {
+        return stored.capacity() > 0 && 0 == Version.checked(stored).getByte(HEIGHT_OFFSET);
+    }
+
     private static void putRun(final MutableDirectBuffer version, final long start, final int height, final int heightBefore)
     {
         version.putLong(START_OFFSET, start, LITTLE_ENDIAN);

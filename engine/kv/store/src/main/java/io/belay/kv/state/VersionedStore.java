@@ -18,6 +18,7 @@ public final class VersionedStore
     private final OrderedStore tables;
     private final ShardState state;
     private final VersionHistory versionHistory;
+    private final VersionArchive archive = new VersionArchive(this);
     private final ExpiryIndex expiryIndex;
     private final TtlClock ttlClock;
     private final ShardRouting routing;
@@ -57,6 +58,12 @@ public final class VersionedStore
     public ShardRouting routing()
     {
         return routing;
+    }
+
+    /** Returns the reader for timestamps that may be before the return of a range. */
+    public VersionArchive versions()
+    {
+        return archive;
     }
 
     public LockTable locks()
@@ -275,6 +282,16 @@ public final class VersionedStore
             unaccount(tableKey, oldVersion.copy(0, current));
             tables.delete(Table.CURRENT, tableKey);
         }
+    }
+
+    /** Moves the newest version of an existing key to the {@link VersionArchive} of a range that the shard has released. */
+    void archive(final DirectBuffer userKey, final long releasedAt)
+    {
+        final DirectBuffer version = newVersion.copy(0, get(userKey, Version.NEVER));
+        erase(userKey);
+        VersionHistory.markArchived(newVersion.buffer);
+        insert(Table.HISTORY, key.timestampedKey(releasedAt + 1, userKey), version);
+        state.oldVersions++;
     }
 
     /** Returns what a key's newest version contributes to the live bytes. */

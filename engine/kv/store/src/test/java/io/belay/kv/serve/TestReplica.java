@@ -131,7 +131,7 @@ final class TestReplica implements ReplicaCycle.Host
         return connect(StoreFormat.sessionOf(0) - 1);
     }
 
-    private TestClient connect(final long sessionBase)
+    TestClient connect(final long sessionBase)
     {
         clients.add(new TestClient(this, sessionBase + clients.size() + 1));
 

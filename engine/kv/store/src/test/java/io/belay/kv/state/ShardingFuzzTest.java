@@ -15,6 +15,7 @@ import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Keys;
 import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.RangeTable;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.Operation;
 import io.belay.sbe.kv.RangeStep;
 import io.belay.sbe.kv.UpkeepKind;
@@ -125,7 +126,9 @@ class ShardingFuzzTest
     {
         FuzzRun.of("frames of sharding", 40, (random) ->
         {
-            final TestShard shard = TestShard.created(random.nextBoolean() ? 4_000 : 1 << 20);
+            final TestShard shard = new TestShard(new MemoryStore());
+            shard.apply(TestCommand.create(
+                random.nextBoolean() ? StoreFormat.DEFAULT : StoreFormat.NEWEST, random.nextBoolean() ? 4_000 : 1 << 20));
             final Generator generator = new Generator(random, new MessageCorruptor(random), shard);
             TestShard copy = shard.restored();
             for (int i = 1; i <= FRAMES; i++)
@@ -179,7 +182,8 @@ class ShardingFuzzTest
         final ChangeCursor changes = new ChangeCursor(shard.store);
         for (boolean isAtChange = changes.seekAfter(shard.state.changesAfter); isAtChange; isAtChange = changes.next())
         {
-            if (changes.timestamp() >= holdings.value(holdings.indexOf(changes.key())).lostUpTo())
+            final Holding holding = holdings.value(holdings.indexOf(changes.key()));
+            if (changes.timestamp() >= holding.historyAfter() && !holding.isArchiving() && null != changes.version())
             {
                 shard.store.verify(changes.key(), changes.version());
             }

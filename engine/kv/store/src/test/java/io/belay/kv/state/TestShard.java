@@ -147,8 +147,11 @@ public final class TestShard
         for (boolean isAtChange = cursor.seekAfter(timestamp); isAtChange; isAtChange = cursor.next())
         {
             final DirectBuffer version = cursor.version();
-            changes.add(TestCommand.text(cursor.key()) + (Version.isExpiryTombstone(version) ? " EXPIRE" :
-                Version.isTombstone(version) ? " DELETE" : "=" + TestCommand.text(version).substring(Version.HEAD_LENGTH)));
+            if (null != version)
+            {
+                changes.add(TestCommand.text(cursor.key()) + (Version.isExpiryTombstone(version) ? " EXPIRE" :
+                    Version.isTombstone(version) ? " DELETE" : "=" + TestCommand.text(version).substring(Version.HEAD_LENGTH)));
+            }
         }
 
         return changes;
