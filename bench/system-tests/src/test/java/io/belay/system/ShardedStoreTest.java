@@ -109,6 +109,7 @@ class ShardedStoreTest
         change((planner) -> planner.merge(bytes("t")));
 
         assertEquals(List.of(STORE), store.shards().map().shards());
+        assertFails(Result.COMPACTED, "upgrade --format 5", () -> reader.at(before).get("x"));
         assertEquals(5, writer.deletePrefix(new byte[0], null));
         assertEquals(5, StoreCalls.take(watch, 5).size());
     }

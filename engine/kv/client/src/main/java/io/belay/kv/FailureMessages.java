@@ -11,10 +11,6 @@ import java.util.function.LongSupplier;
 /** Creates the exceptions that explain why a call has failed. The caller holds the connection's lock. */
 final class FailureMessages
 {
-    /** A replica does not say why it lacks history, so messages also name the cause that no setting removes. */
-    static final String RETURNED_RANGE = ". If the keys have moved back to a shard, as after a merge, store format 4 has " +
-        "deleted their earlier history instead: 'belay kv upgrade --format 5' keeps it in later moves";
-
     private final BelayStore.Context context;
     private final ShardRouter router;
     private final LongSupplier clock;

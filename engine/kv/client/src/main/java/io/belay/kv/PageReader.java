@@ -211,7 +211,7 @@ final class PageReader
             throw new StoreException(Result.of(page.code()), "the store cannot be read at " + Timestamps.text(timestamp) +
                 (KvCode.FUTURE == page.code() ? ", which is in the future: its clock is at " + Timestamps.text(page.timestamp()) :
                 ": history before " + Timestamps.text(page.timestamp()) + " is compacted. Read at a later time, or increase " +
-                "belay.kv.NAME.history" + FailureMessages.RETURNED_RANGE));
+                "belay.kv.NAME.history" + requests.explainLostHistory()));
         }
 
         requests.observeTimestamp(page.timestamp());

@@ -1,5 +1,6 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvPageDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.ResultCode;
@@ -47,6 +48,14 @@ final class ReadRequests
     void observeTimestamp(final long timestamp)
     {
         replicas.observeTimestamp(timestamp);
+    }
+
+    /** A replica does not say why it lacks history. Returns the end of a message about that, which may name a second cause. */
+    String explainLostHistory()
+    {
+        return !replicas.isSharded() || replicas.format() >= StoreFormat.EARLIER_HOLDINGS ? "" :
+            ". That does not help if the keys have moved back to a shard, as after a merge, because store format 4 then " +
+            "deletes their history: 'belay kv upgrade --format 5' keeps it in later moves";
     }
 
     /** Registers a new request of a reader in place of its previous one, and returns the ticket. */

@@ -358,7 +358,7 @@ public final class Watch implements AutoCloseable
             throw new StoreException(Result.COMPACTED, "the watch is too late: it is at " + Timestamps.text(timestamp) +
                 ", but the store retains only the changes after " + Timestamps.text(page.timestamp()) + ". Read the keys " +
                 "again and watch from the timestamp of that read. To allow more delay, raise belay.kv.NAME.history and size" +
-                FailureMessages.RETURNED_RANGE);
+                part.shard.readRequests.explainLostHistory());
         }
 
         final long pageTimestamp = reader.open(timestamp);

@@ -171,8 +171,16 @@ class RowReaderTest
     @Test
     void shouldReadJsonObjectsOnAnyNumberOfLines() throws IOException
     {
-        final String objects = "{\n  \"key\": \"a\",\n  \"other\":\n{\"x\": [\n{}]},\n  \"value\": \"}\\\"\"\n}\n" +
-            "\uFEFF{\"key\":\"b\",\"value\":2}{\"key\":\"c\",\"value\":3}\n";
+        final String objects = """
+            {
+              "key": "a",
+              "other":
+            {"x": [
+            {}]},
+              "value": "}\\""
+            }
+            \uFEFF{"key":"b","value":2}{"key":"c","value":3}
+            """;
 
         assertEquals("a=}\" b=2 c=3", parse(objects).assertNote("such as \"other\"").text());
         assertEquals(List.of(1L, 8L, 8L), parse(objects).rows().stream().map((row) -> row.line).toList());
