@@ -102,7 +102,7 @@ public record Holding(
         return Status.PURGING == status && 0 != until && null != earlier;
     }
 
-    /** Returns this holding with the earlier ones of the holding that it replaces, unless it has given up that history. */
+    /** Returns this holding with the earlier ones of the holding that it replaces, unless it has discarded that history. */
     public Holding replacing(final Holding previous)
     {
         return lostUpTo == previous.lostUpTo ? withEarlier(previous.earlierHoldings()) : this;
