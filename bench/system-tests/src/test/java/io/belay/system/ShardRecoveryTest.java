@@ -22,7 +22,7 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.ShardFinding.Kind;
-import io.belay.kv.wire.MapProgress;
+import io.belay.kv.internal.MapProgress;
 import io.belay.sbe.kv.KvCommitDecoder;
 import io.belay.sbe.kv.KvImportDecoder;
 import io.belay.sbe.kv.KvMapDecoder;

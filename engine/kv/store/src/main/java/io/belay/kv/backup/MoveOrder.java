@@ -1,6 +1,6 @@
 package io.belay.kv.backup;
 
-import io.belay.kv.wire.MapProgress;
+import io.belay.kv.internal.MapProgress;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvMapDecoder;
 import io.belay.sbe.kv.KvRangeStepDecoder;

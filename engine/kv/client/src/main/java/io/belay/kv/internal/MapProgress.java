@@ -1,5 +1,6 @@
-package io.belay.kv.wire;
+package io.belay.kv.internal;
 
+import io.belay.kv.wire.Records;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
