@@ -89,6 +89,8 @@ enum Property
     SERIAL("transactions across shards are strictly serializable"),
     /** In a sharded store, a scan or a view has exactly the writes up to its timestamp. */
     SNAPSHOT("a read across shards is one snapshot"),
+    /** Beside busy clients, a write waits about as long as any other, and a transaction needs only a few attempts. */
+    FAIR("no client of a sharded store starves"),
     /** No key has two holders, a moved key keeps its value, and the shards agree with the map once faults are healed. */
     OWNED("each key is held by one shard"),
     /** Wherever the backups of its markets end, a rebuilt store has every transaction and move whole or not at all. */

@@ -108,6 +108,16 @@ enum Scenario
     STORE_START_WITH_THE_CLOCK_AHEAD(Mix.KV, (script) -> script.store().startWithTheClockAhead()),
     /** SERIAL: keys that a prepared transaction has read are written and expire, while the primary's clock is ahead. */
     SHARD_WRITES_DURING_A_COMMIT(Mix.SHARDS, (script) -> script.shards().writeDuringACommit()),
+    /** FAIR: a key is written while eight clients keep reading it in transactions across shards. */
+    SHARD_WRITER_BEHIND_READERS(Mix.SHARDS, (script) -> script.fairness().writeAKeyThatTransactionsRead()),
+    /** FAIR: the same with batches that have a condition on the key, and do not read it. */
+    SHARD_WRITER_BEHIND_CONDITIONS(Mix.SHARDS, (script) -> script.fairness().writeAKeyThatBatchesExpect()),
+    /** FAIR: transactions within and across shards read keys that blocking and pipelining clients keep writing. */
+    SHARD_TRANSACTIONS_BESIDE_WRITERS(Mix.SHARDS, (script) -> script.fairness().transactBesideWriters()),
+    /** FAIR: the same for read-only transactions. */
+    SHARD_READS_BESIDE_WRITERS(Mix.SHARDS, (script) -> script.fairness().readBesideWriters()),
+    /** FAIR: a client dies while it has reserved a key that others read and write. */
+    SHARD_DEATH_WITH_A_RESERVATION(Mix.SHARDS, (script) -> script.fairness().dieWithAReservation()),
     /** SNAPSHOT: a get, a view and a watch meet the lock of a transaction that has committed. */
     SHARD_READS_BEFORE_A_RESOLVE(Mix.SHARDS, (script) -> script.shards().readBeforeAResolve()),
     /** SERIAL: reads and a commit begin at a shard whose clock is behind. */

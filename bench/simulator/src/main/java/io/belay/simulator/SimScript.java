@@ -92,6 +92,11 @@ final class SimScript
         return new SimShardScript(world);
     }
 
+    SimFairnessScript fairness()
+    {
+        return new SimFairnessScript(world);
+    }
+
     /** Returns the steps of the scenarios about trimmed epochs. */
     SimTrimScript trimming()
     {

@@ -15,6 +15,7 @@ import io.belay.kv.ShardPlan;
 import io.belay.kv.ShardPlanner;
 import io.belay.kv.SimulatedEnvironment;
 import io.belay.kv.StoreException;
+import io.belay.kv.Transaction;
 import io.belay.kv.View;
 import io.belay.kv.Watch;
 import io.belay.simulator.SimOperation.Kind;
@@ -182,6 +183,14 @@ final class SimShardClient
         }
     }
 
+    /** Commits on the condition that a key has no value, without reading it. */
+    void commitIfAbsent(final List<Write> writes, final String key)
+    {
+        final SimOperation operation = begin(Kind.WRITE, writes);
+        operation.onGet(key, null);
+        onWritten(operation, client.commit(operation.toBatch().expect(key.getBytes(UTF_8), 0)));
+    }
+
     void submit(final List<Write> writes)
     {
         final SimOperation operation = begin(Kind.WRITE, writes);
@@ -226,13 +235,13 @@ final class SimShardClient
         onWritten(doubt.operation(), answer);
     }
 
-    /** Runs a transaction, which is read-only if there are no writes. */
-    void transact(final List<Query> queries, final List<Write> writes)
+    /** Runs a transaction, which is read-only if there are no writes. Returns the number of attempts. */
+    int transact(final List<Query> queries, final List<Write> writes)
     {
         final Deque<SimOperation> attempts = new ArrayDeque<>();
         try
         {
-            final Answer answer = client.commitTransaction((transaction) ->
+            final Consumer<Transaction> body = (transaction) ->
             {
                 attempts.forEach((earlier) -> earlier.isRejected = true);
                 final SimOperation attempt = begin(writes.isEmpty() ? Kind.STRICT_READ : Kind.WRITE, writes);
@@ -241,7 +250,10 @@ final class SimShardClient
                 attempts.add(attempt);
                 queries.forEach((query) -> read(attempt, transaction, query));
                 attempt.writeTo(transaction);
-            });
+            };
+            // The client remembers what each class of body has done, so each kind of transaction needs a class of its own.
+            final Answer answer = client.commitTransaction(!writes.isEmpty() ? body : 1 == queries.size() ? body::accept :
+                body.andThen((transaction) -> { }));
             if (writes.isEmpty())
             {
                 end(attempts.getLast(), answer.timestamp());
@@ -250,6 +262,7 @@ final class SimShardClient
             {
                 onWritten(attempts.getLast(), answer);
             }
+            return attempts.size();
         }
         catch (final StoreException ex)
         {

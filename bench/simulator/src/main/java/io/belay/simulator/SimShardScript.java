@@ -173,6 +173,7 @@ final class SimShardScript
     void useOutdatedRoutes()
     {
         final SimShardClient scanner = store.addClient(null);
+        run(scanner, (client) -> client.transact(List.of(), puts("b1"))); // Otherwise its next frame would precede the scan.
         scanner.add((client) -> client.transact(List.of(Query.scan("b", "c")), puts("b1")));
         awaitTrap(SimFrameKind.COMMAND, Mishap.STALLS, UNTIL_WOKEN_NS);
         run(other, (client) -> client.commit(List.of(new Write(Verb.DELETE, "b0", 0, 0), Write.put("a1")), null));

@@ -667,7 +667,8 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     /**
      * Runs a strictly serializable transaction with optimistic concurrency control, and blocks until it has committed. The body
-     * is run again whenever something that it has read changes before the commit. See {@link Transaction} for an example.
+     * is run again whenever something that it has read changes before the commit. After two such conflicts its keys are locked
+     * while it runs, so that it gets its turn. See {@link Transaction} for an example.
      * <p>
      * If the body throws, nothing is written. Its exception is rethrown only once the store has confirmed that the data which the
      * body read was current. If the data was stale, the body is run again; if that cannot be established, this method throws
@@ -692,7 +693,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer commitTransaction(final Consumer<Transaction> body)
     {
-        return transactionRunner.run(body);
+        return transactionRunner.run(body, body.getClass());
     }
 
     /**
@@ -715,7 +716,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     public <T> T compute(final Function<Transaction, T> body)
     {
         final List<T> last = new ArrayList<>(Collections.nCopies(1, null));
-        transaction((transaction) -> last.set(0, body.apply(transaction)));
+        transactionRunner.run((transaction) -> last.set(0, body.apply(transaction)), body.getClass());
 
         return last.get(0);
     }

@@ -5,6 +5,7 @@ import io.belay.support.thread.Interrupts;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -18,10 +19,14 @@ final class CallLock
     /** The number of threads that wait for the lock and have work to do. */
     private final AtomicInteger blockedCalls = new AtomicInteger();
     private final AtomicLong deliveryCount = new AtomicLong();
+    private final Condition turnEnded = lock.newCondition();
     private final Runnable wakeHolder;
     private volatile boolean isHolderWaiting;
     /** The value of {@link #deliveryCount} when the holder asked for the lock, if it only waits. */
     private long deliveriesSeen;
+    /** The thread whose calls go first, or null, and until when. Guarded by the lock. */
+    private Thread turnOwner;
+    private long turnEndNs;
 
     /** @param wakeHolder ends the holder's current or next sleep. */
     CallLock(final Runnable wakeHolder)
@@ -36,6 +41,50 @@ final class CallLock
         {
             throw StoreException.interrupted(null);
         }
+
+        if (null != turnOwner && Thread.currentThread() != turnOwner && 1 == lock.getHoldCount())
+        {
+            awaitTurnEnd();
+        }
+    }
+
+    private void awaitTurnEnd()
+    {
+        try
+        {
+            while (null != turnOwner && turnEndNs - System.nanoTime() > 0)
+            {
+                turnEnded.awaitNanos(turnEndNs - System.nanoTime());
+            }
+        }
+        catch (final InterruptedException ex)
+        {
+            lock.unlock();
+            Thread.currentThread().interrupt();
+            throw StoreException.interrupted(null);
+        }
+    }
+
+    /**
+     * Makes the calls of other threads wait in {@link #acquire}, also between the calls of this one, which holds the lock. The
+     * wait is limited, because this thread may itself be waiting for one of the others.
+     */
+    void beginTurn(final long durationNs)
+    {
+        turnOwner = Thread.currentThread();
+        turnEndNs = System.nanoTime() + durationNs;
+    }
+
+    /** The caller holds the lock, as for {@link #endTurn}. */
+    boolean hasTurn()
+    {
+        return null != turnOwner;
+    }
+
+    void endTurn()
+    {
+        turnOwner = null;
+        turnEnded.signalAll();
     }
 
     /** Like {@link #acquire}, but a pending interrupt fails the call only if the lock is not free. */

@@ -67,6 +67,7 @@ final class CrossShardTransaction
 
         void send(final byte[] head, final long partStart, final long partSequence)
         {
+            shard.releaseReservation();
             try
             {
                 if (shard.pendingCommands.isFull())
@@ -172,7 +173,7 @@ final class CrossShardTransaction
             return null == missing ? lastRejection : failure(missing, missing.unavailability());
         }
 
-        if (null == missing && nowNs - retryNs >= 0)
+        if (null == missing && nowNs - retryNs >= 0 && !pausesForWaiters(nowNs))
         {
             phase = Phase.PREPARING;
             primaryStart = startOf(primary);
@@ -181,6 +182,20 @@ final class CrossShardTransaction
         }
 
         return null;
+    }
+
+    /** A transaction that has a reservation or has met a lock does not pause, because others may be pausing for it. */
+    private boolean pausesForWaiters(final long nowNs)
+    {
+        boolean isHeldBack = false;
+        boolean hasPriority = retryCount > 0 || null != primary.shard.reservation;
+        for (final Participant secondary : secondaries)
+        {
+            isHeldBack |= secondary.shard.lockPause.holdsBack(secondary.part.batch(), nowNs);
+            hasPriority |= null != secondary.shard.reservation;
+        }
+
+        return isHeldBack && !hasPriority;
     }
 
     private long startOf(final Participant participant)
@@ -251,6 +266,7 @@ final class CrossShardTransaction
     private Answer onRejected(final Answer rejection, final long nowNs)
     {
         resolve(0);
+        primary.shard.releaseReservation();
         if (!isTransient(rejection))
         {
             return rejection;

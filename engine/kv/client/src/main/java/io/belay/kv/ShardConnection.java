@@ -24,9 +24,13 @@ final class ShardConnection implements ReplicaSelector.Listener
     final PendingCommands pendingCommands;
     final ReadRequests readRequests;
     final CachedRangeTable ranges;
+    final LockPause lockPause = new LockPause();
     int watchCount;
+    /** The id of the client's {@link Reservation} in this shard, or null. */
+    byte[] reservation;
     private final ShardRouter router;
     private boolean hasLogOpened;
+    private long receivedNs;
 
     ShardConnection(
         final String name, final ShardRouter router, final ReplicaSelector replicas, final LogAppender log, final long timeoutNs)
@@ -49,12 +53,14 @@ final class ShardConnection implements ReplicaSelector.Listener
     /** Returns whether the shard has anything to send or to receive. */
     boolean isBusy(final long nowNs)
     {
-        return !pendingCommands.isEmpty() || !readRequests.isEmpty() || ranges.isRefreshing() || replicas.isAwaitingStatus(nowNs);
+        return !pendingCommands.isEmpty() || !readRequests.isEmpty() || ranges.isRefreshing() ||
+            replicas.isAwaitingStatus(nowNs) || lockPause.isActive(nowNs);
     }
 
     /** The first half of a duty cycle. Returns the number of messages received from replicas. */
     int receive(final long nowNs)
     {
+        receivedNs = nowNs;
         pendingCommands.pollOutcomes();
         final int count = replicas.poll(this, nowNs);
         pendingCommands.update(replicas.isUpgraded(), replicas.presentTimestamp());
@@ -115,6 +121,17 @@ final class ShardConnection implements ReplicaSelector.Listener
         return hasLogOpened;
     }
 
+    /** Queues the release of the client's reservation, if it has one. If the window is full, a lock resolver releases it. */
+    void releaseReservation()
+    {
+        final byte[] id = reservation;
+        reservation = null;
+        if (null != id && !pendingCommands.isFull())
+        {
+            pendingCommands.addFrame(ControlFrames.resolve(id, 0));
+        }
+    }
+
     /** Returns whether the client uses the replica at the shard's owner. */
     boolean hasOwner()
     {
@@ -155,6 +172,14 @@ final class ShardConnection implements ReplicaSelector.Listener
         if (BooleanType.T == refusal.read())
         {
             readRequests.onRefusal(refusal.ticket(), refusal.code(), lock);
+        }
+        else if (ResultCode.DONE == refusal.code() && 0 == refusal.ticket())
+        {
+            lockPause.end();
+        }
+        else if (ResultCode.DONE == refusal.code())
+        {
+            lockPause.begin(key, receivedNs);
         }
         else
         {

@@ -117,6 +117,12 @@ final class StoreReplicaConnection implements AutoCloseable
         return info.newestFormat > StoreFormat.OLDEST;
     }
 
+    /** Returns whether the replica serves reads of reserved keys. One of release f33dd25b would make them wait. */
+    boolean knowsReservations()
+    {
+        return info.newestFormat > StoreFormat.DEFAULT;
+    }
+
     long instance()
     {
         return info.instance;

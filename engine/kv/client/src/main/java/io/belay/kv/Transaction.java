@@ -40,7 +40,7 @@ import io.belay.support.api.PublicApi;
 @PublicApi
 public final class Transaction extends Reads
 {
-    private final View view;
+    private final ViewFactory viewFactory;
     private final Batch batch = new Batch();
     /** The keys read so far. The value is null for a key that had no value. */
     private final NavigableMap<byte[], Item> read = new TreeMap<>(Arrays::compareUnsigned);
@@ -50,12 +50,36 @@ public final class Transaction extends Reads
     private final List<Range> deleted = new ArrayList<>();
     /** The read set alone, used to validate the reads of a body that has thrown an exception. */
     private final Batch conditions = new Batch();
+    /** Null until it is needed. */
+    private View view;
     private boolean hasWritten;
     private boolean hasEnded;
 
-    Transaction(final View view)
+    /** Opens the view of an attempt when it is first needed. */
+    interface ViewFactory
     {
-        this.view = view;
+        /**
+         * Both arguments are null if the transaction has written already, or asks only for its timestamp.
+         *
+         * @param key   the key of the first read if that is a get, otherwise null.
+         * @param range the range of the first read if that is a scan, otherwise null.
+         */
+        View open(byte[] key, Range range);
+    }
+
+    Transaction(final ViewFactory viewFactory)
+    {
+        this.viewFactory = viewFactory;
+    }
+
+    private View view(final byte[] key, final Range range)
+    {
+        if (null == view)
+        {
+            view = hasWritten ? viewFactory.open(null, null) : viewFactory.open(key, range);
+        }
+
+        return view;
     }
 
     /**
@@ -66,7 +90,7 @@ public final class Transaction extends Reads
      */
     public long timestamp()
     {
-        return view.timestamp();
+        return view(null, null).timestamp();
     }
 
     /**
@@ -254,7 +278,7 @@ public final class Transaction extends Reads
         final boolean isOwnWrite = isOverwritten(key);
         if (!isOwnWrite && !read.containsKey(key))
         {
-            final Item stored = view.get(key);
+            final Item stored = view(key, null).get(key);
             read.put(key.clone(), stored);
             batch.expect(key, null == stored ? 0 : stored.timestamp());
             conditions.expect(key, null == stored ? 0 : stored.timestamp());
@@ -302,11 +326,12 @@ public final class Transaction extends Reads
         }
 
         List.copyOf(range.within(added).keySet()).forEach((key) -> find(key, true));
+        final View source = view(null, range);
         final Merge merge = new Merge(range, isReverse, handler);
         try
         {
             final boolean isBounded = deleted.isEmpty() && range.limit < Integer.MAX_VALUE;
-            view.scanRange(range.limit(isBounded ? range.limit + written.size() : Long.MAX_VALUE), isReverse, merge::onStored);
+            source.scanRange(range.limit(isBounded ? range.limit + written.size() : Long.MAX_VALUE), isReverse, merge::onStored);
             merge.finish();
         }
         finally

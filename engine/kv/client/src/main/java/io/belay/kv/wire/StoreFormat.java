@@ -43,6 +43,9 @@ public final class StoreFormat
     /** How far one shard's timestamps may be ahead of those of another, in milliseconds. */
     public static final long SKEW_MS_MAX = 60_000;
 
+    /** A prepared transaction with a sequence from this one to twice as much is a reservation, and is never committed. */
+    public static final long FIRST_RESERVATION_SEQUENCE = 1L << 61;
+
     private static final long RELEASED_SESSION_MAX = 1L << 62;
     /** Release f33dd25b does not set this bit in its session ids. */
     private static final long EARLIER_HOLDINGS_BIT = 1L << 61;
@@ -64,6 +67,12 @@ public final class StoreFormat
     public static long sessionOf(final long random)
     {
         return (RELEASED_SESSION_MAX + 1 + (random >>> 3)) | EARLIER_HOLDINGS_BIT;
+    }
+
+    /** Returns whether the sequence in the id of a prepared transaction is that of a reservation. */
+    public static boolean isReservation(final long sequence)
+    {
+        return sequence >= FIRST_RESERVATION_SEQUENCE && sequence < 2 * FIRST_RESERVATION_SEQUENCE;
     }
 
     /** Returns whether a session belongs to a client that can route keys, which one of release 4599dc31 cannot. */

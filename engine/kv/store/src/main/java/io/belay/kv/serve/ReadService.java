@@ -72,6 +72,7 @@ final class ReadService
         final StoreMaintenance storeMaintenance,
         final StoreServer.Replica replica,
         final HeatSampler heat,
+        final LockWaiters lockWaiters,
         final Consumer<ClientSession> onWork,
         final long nowNs)
     {
@@ -81,7 +82,7 @@ final class ReadService
         this.onWork = onWork;
         state = store.state();
         pages = new PageWriter(store);
-        guard = new ShardReadGuard(store, pages, storeMaintenance.time()::ageMs);
+        guard = new ShardReadGuard(store, lockWaiters, pages, storeMaintenance.time()::ageMs);
         reports = new ShardReports(store, pages, heat, storeMaintenance.time()::ageMs);
         waitingWatches = new WaitingWatches(store, this::enqueue);
         deadlinesCheckedNs = nowNs;

@@ -17,6 +17,7 @@ import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import io.belay.sbe.kv.ResultCode;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 import java.util.concurrent.TimeUnit;
@@ -34,14 +35,16 @@ final class ShardReadGuard
     private final ShardState state;
     private final ShardRouting routing;
     private final LockTable locks;
+    private final LockWaiters waiters;
     private final PageWriter pages;
     private final LongUnaryOperator ageMs;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvRefusalEncoder refusal = new KvRefusalEncoder();
 
     /** @param ageMs converts a timestamp to its age. */
-    ShardReadGuard(final VersionedStore store, final PageWriter pages, final LongUnaryOperator ageMs)
+    ShardReadGuard(final VersionedStore store, final LockWaiters waiters, final PageWriter pages, final LongUnaryOperator ageMs)
     {
+        this.waiters = waiters;
         this.pages = pages;
         this.ageMs = ageMs;
         state = store.state();
@@ -69,7 +72,14 @@ final class ShardReadGuard
         }
 
         final boolean isRange = ReadKind.SCAN == request.kind() || ReadKind.REVERSE_SCAN == request.kind();
-        final Lock lock = isRange ? locks.oldestInRange(read.from, read.to, false) : locks.oldestAtKey(read.from, false);
+        if (ReadMode.CURRENT != request.mode() && ReadSubject.KEYS == read.subject &&
+            nowNs - read.receivedNs < LockWaiters.HOLD_NS_MAX &&
+            waiters.holdsBack(request.session(), read.from, isRange ? read.to : null, nowNs))
+        {
+            return ReadService.NOT_YET;
+        }
+
+        final Lock lock = locks.oldestPendingWrite(read.from, isRange ? read.to : null);
         final long lockedAfter = null == lock ? Long.MAX_VALUE : lock.intent().timestamp();
         // A transaction that was acknowledged before the read arrived may have a commit timestamp above this shard's clock.
         read.arrivalClock = 0 == read.arrivalClock && ReadMode.CURRENT == request.mode() ? state.clock() : read.arrivalClock;
@@ -152,20 +162,27 @@ final class ShardReadGuard
     /** Returns the timestamp up to which a watch's range can no longer change. */
     long finalUpTo(final PendingRead watch)
     {
-        final Lock lock = locks.oldestInRange(watch.from, watch.to, false);
+        final Lock lock = locks.oldestPendingWrite(watch.from, watch.to);
 
         return null == lock ? state.clock() : lock.intent().timestamp();
     }
 
     boolean isBehindLock(final PendingRead watch)
     {
-        return null != locks.oldestInRange(watch.from, watch.to, false);
+        return null != locks.oldestPendingWrite(watch.from, watch.to);
     }
 
     private int refuse(final MutableDirectBuffer out, final PendingRead read, final ResultCode code)
     {
         return refusal.wrapAndApplyHeader(out, 0, header).ticket(read.ticket).timestamp(state.clock()).ageMs(0).code(code)
             .read(BooleanType.T).putKey(read.from, 0, read.from.capacity()).primary("").limit();
+    }
+
+    /** Encodes a notice of {@link LockWaiters}, and returns its length. */
+    int notice(final MutableDirectBuffer out, final long ticket, final DirectBuffer key)
+    {
+        return refusal.wrapAndApplyHeader(out, 0, header).ticket(ticket).timestamp(state.clock()).ageMs(0).code(ResultCode.DONE)
+            .read(BooleanType.F).putKey(key, 0, key.capacity()).primary("").limit();
     }
 
     /** Encodes the refusal that describes a lock, and returns its length. */

@@ -58,6 +58,7 @@ public final class StoreServer implements AutoCloseable
     private final ResponseStreamFactory responseStreamFactory;
     private final Replica replica;
     private final ReadService reads;
+    private final LockWaiters lockWaiters = new LockWaiters(this::sendNotice);
     private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, SESSION_TIMEOUT_NS);
     /** The sessions that are waiting for a status or a page, unless they wait only for changes. */
     private final ArrayList<ClientSession> pendingSessions = new ArrayList<>();
@@ -127,7 +128,7 @@ public final class StoreServer implements AutoCloseable
         this.store = store;
         this.responseStreamFactory = responseStreamFactory;
         this.replica = replica;
-        reads = new ReadService(store, storeMaintenance, replica, heat, this::list, nowNs);
+        reads = new ReadService(store, storeMaintenance, replica, heat, lockWaiters, this::list, nowNs);
         sweptNs = nowNs;
     }
 
@@ -238,6 +239,7 @@ public final class StoreServer implements AutoCloseable
 
     public void onResult(final CommandResult result)
     {
+        lockWaiters.onResult(result, nowNs);
         final ClientSession session = sessions.find(result.session());
         if (null == session || !session.wantsResults)
         {
@@ -264,6 +266,15 @@ public final class StoreServer implements AutoCloseable
             send(session, answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).ticket(result.ticket()).start(result.start())
                 .timestamp(result.timestamp()).count(result.count())
                 .code(code <= KvCode.FUTURE.value() ? KvCode.get(code) : KvCode.CONFLICT).putKey(key, 0, key.capacity()).limit());
+        }
+    }
+
+    private void sendNotice(final long sessionId, final long ticket, final DirectBuffer key)
+    {
+        final ClientSession session = sessions.find(sessionId);
+        if (null != session && session.wantsResults)
+        {
+            send(session, reads.guard().notice(out, ticket, key));
         }
     }
 

@@ -76,6 +76,7 @@ final class AccessValidator
         if (null != result.lock)
         {
             result.refuse(ResultCode.LOCKED, ops.key);
+            result.wanted = Intent.lockOf(null, ops);
         }
     }
 }

@@ -24,6 +24,8 @@ public final class CommandResult
     boolean isRangeConflict;
     Role role = Role.PLAIN;
     Lock lock;
+    Lock wanted;
+    Intent intent;
     private final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
     private final ScratchBuffer sumsBuffer = new ScratchBuffer(SUMS_BYTES);
     private DirectBuffer key = keyBuffer.first(0);
@@ -39,7 +41,9 @@ public final class CommandResult
         /** The frame is a KvCommit. */
         COMMIT,
         /** The frame is a KvAbort. */
-        ABORT
+        ABORT,
+        /** The frame is a KvResolve that has committed its transaction. */
+        RESOLVE
     }
 
     void reset(final long newSession, final long newTicket, final long at)
@@ -57,6 +61,8 @@ public final class CommandResult
         isRangeConflict = false;
         role = Role.PLAIN;
         lock = null;
+        wanted = null;
+        intent = null;
         key = keyBuffer.first(0);
         sumCount = 0;
     }
@@ -163,6 +169,18 @@ public final class CommandResult
     public Lock lock()
     {
         return lock;
+    }
+
+    /** Returns the read or write that has met the {@link #lock}, if there is one. */
+    public Lock wanted()
+    {
+        return wanted;
+    }
+
+    /** Returns the transaction that a KvPrepare has just prepared, or null. */
+    public Intent intent()
+    {
+        return intent;
     }
 
     public DirectBuffer key()

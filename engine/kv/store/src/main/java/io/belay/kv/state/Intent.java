@@ -1,8 +1,10 @@
 package io.belay.kv.state;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.belay.kv.wire.Keys;
+import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvPrepareDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.wire.Defect;
@@ -41,9 +43,15 @@ public final class Intent
         entryLength = entry.capacity();
         for (ops.rewind(); ops.next();)
         {
-            locks.add(new Lock(this, new UnsafeBuffer(Keys.copy(ops.key)),
-                ops.isRange() ? new UnsafeBuffer(Keys.copy(ops.value)) : null, ops.isWrite()));
+            locks.add(lockOf(this, ops));
         }
+    }
+
+    /** Copies the current operation's key or range. */
+    static Lock lockOf(final Intent intent, final CommandOps ops)
+    {
+        return new Lock(intent, new UnsafeBuffer(Keys.copy(ops.key)),
+            ops.isRange() ? new UnsafeBuffer(Keys.copy(ops.value)) : null, ops.isWrite());
     }
 
     /** Wraps the operations of an entry, and returns its primary. */
@@ -77,6 +85,12 @@ public final class Intent
     public long timestamp()
     {
         return timestamp;
+    }
+
+    /** Returns whether the transaction only keeps writers away, and will never commit. Applying frames does not depend on it. */
+    public boolean isReservation()
+    {
+        return StoreFormat.isReservation(id.getLong(2 * Long.BYTES, BIG_ENDIAN));
     }
 
     public String primary()

@@ -24,6 +24,14 @@ public final class LockTable
     private long reservedBytes;
     private long newestTimestamp;
 
+    private enum Access
+    {
+        /** A write or a condition of a command. */
+        WRITE, READ,
+        /** A read or a watch that a replica serves. */
+        SERVED_READ
+    }
+
     LockTable(final VersionedStore store)
     {
         if (store.state().isUpgraded())
@@ -102,23 +110,43 @@ public final class LockTable
      */
     public Lock oldestAtKey(final DirectBuffer key, final boolean isWrite)
     {
+        return oldestAtKey(key, isWrite ? Access.WRITE : Access.READ);
+    }
+
+    /** Like {@link #oldestAtKey(DirectBuffer, boolean)}, for a range. */
+    public Lock oldestInRange(final DirectBuffer from, final DirectBuffer to, final boolean isWrite)
+    {
+        return oldestInRange(from, to, isWrite ? Access.WRITE : Access.READ);
+    }
+
+    /**
+     * Returns the oldest lock whose transaction may yet write a key, or null. Reads and watches wait only for those.
+     *
+     * @param to the end of a range, or null for a key.
+     */
+    public Lock oldestPendingWrite(final DirectBuffer key, final DirectBuffer to)
+    {
+        return null == to ? oldestAtKey(key, Access.SERVED_READ) : oldestInRange(key, to, Access.SERVED_READ);
+    }
+
+    private Lock oldestAtKey(final DirectBuffer key, final Access access)
+    {
         if (isEmpty())
         {
             return null;
         }
 
-        Lock oldest = oldestOf(null, byKey.get(key), isWrite);
+        Lock oldest = oldestOf(null, byKey.get(key), access);
         for (int i = 0; i < ranges.size(); i++)
         {
             final Lock lock = ranges.get(i);
-            oldest = Keys.isInRange(key, lock.key(), lock.to()) ? older(oldest, lock, isWrite) : oldest;
+            oldest = Keys.isInRange(key, lock.key(), lock.to()) ? older(oldest, lock, access) : oldest;
         }
 
         return oldest;
     }
 
-    /** Like {@link #oldestAtKey}, for a range. */
-    public Lock oldestInRange(final DirectBuffer from, final DirectBuffer to, final boolean isWrite)
+    private Lock oldestInRange(final DirectBuffer from, final DirectBuffer to, final Access access)
     {
         if (isEmpty() || !Keys.isInRange(from, from, to))
         {
@@ -128,33 +156,34 @@ public final class LockTable
         Lock oldest = null;
         for (DirectBuffer key = byKey.ceilingKey(from); null != key && Keys.isInRange(key, from, to); key = byKey.higherKey(key))
         {
-            oldest = oldestOf(oldest, byKey.get(key), isWrite);
+            oldest = oldestOf(oldest, byKey.get(key), access);
         }
 
         for (int i = 0; i < ranges.size(); i++)
         {
             final Lock lock = ranges.get(i);
             final boolean overlaps = Keys.isInRange(lock.key(), from, to) || Keys.isInRange(from, lock.key(), lock.to());
-            oldest = overlaps ? older(oldest, lock, isWrite) : oldest;
+            oldest = overlaps ? older(oldest, lock, access) : oldest;
         }
 
         return oldest;
     }
 
-    private static Lock oldestOf(final Lock known, final List<Lock> locks, final boolean isWrite)
+    private static Lock oldestOf(final Lock known, final List<Lock> locks, final Access access)
     {
         Lock oldest = known;
         for (int i = 0; null != locks && i < locks.size(); i++)
         {
-            oldest = older(oldest, locks.get(i), isWrite);
+            oldest = older(oldest, locks.get(i), access);
         }
 
         return oldest;
     }
 
-    private static Lock older(final Lock known, final Lock lock, final boolean isWrite)
+    private static Lock older(final Lock known, final Lock lock, final Access access)
     {
-        final boolean conflicts = isWrite || lock.isWrite();
+        final boolean conflicts = Access.WRITE == access ||
+            (lock.isWrite() && (Access.READ == access || !lock.intent().isReservation()));
 
         return conflicts && (null == known || lock.intent().timestamp() < known.intent().timestamp()) ? lock : known;
     }

@@ -157,7 +157,8 @@ final class TwoPhaseCommit
         entry.putBytes(Intent.FRAME_OFFSET, frame, 0, frame.capacity());
         view.wrap(entry, 0, Intent.FRAME_OFFSET + frame.capacity());
         store.replace(Table.INTENTS, preparedId(), view);
-        store.locks().add(new Intent(preparedId(), view, ops));
+        result.intent = new Intent(preparedId(), view, ops);
+        store.locks().add(result.intent);
     }
 
     /** Records that a KvCommit has committed: its timestamp as a little-endian int64, followed by its secondaries. */
@@ -232,6 +233,7 @@ final class TwoPhaseCommit
         entry.putBytes(0, stored, 0, stored.capacity());
         view.wrap(entry, 0, stored.capacity());
         Intent.wrap(view, ops);
+        result.role = CommandResult.Role.RESOLVE;
         result.timestamp = commitTimestamp;
         if (ops.addCount > 0)
         {
