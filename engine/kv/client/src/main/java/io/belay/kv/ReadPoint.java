@@ -24,7 +24,7 @@ record ReadPoint(long timestamp, KeySet keys)
         conditions.forEach((kind, key, value, number) ->
             mayHaveMoved.value |= Operation.READ_RANGE == kind && Arrays.equals(key, check.key()));
 
-        return check.isDone() || (Result.CONFLICT == check.result() && !mayHaveMoved.get()) ?
+        return check.isDone() || (Result.CONFLICT == check.result() && !check.isRedirected && !mayHaveMoved.get()) ?
             new ReadPoint(check.timestamp(), new KeySet().add(conditions)) : null;
     }
 

@@ -5,7 +5,6 @@ import io.belay.sbe.kv.ReadMode;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -28,24 +27,14 @@ final class TransactionRunner
     /** The results that depend on what a transaction has written. */
     private static final Set<Result> REJECTIONS =
         Set.of(Result.OUT_OF_BOUNDS, Result.NOT_A_NUMBER, Result.OVERFLOW, Result.UNROUTABLE, Result.FULL, Result.TOO_LARGE);
-    /** The results of a check which do not mean that its shard is unavailable. */
-    private static final Set<Result> CHECK_RESULTS =
-        Set.of(Result.DONE, Result.CONFLICT, Result.COMPACTED, Result.TOO_LARGE, Result.FUTURE);
 
     private final Connection connection;
     private final long timeoutNs;
     private final Random random;
     private final Reservation reservation;
-    /** The classes of the bodies that are not worth making current before they read. */
-    private final Map<Class<?>, LateValidation> lateValidations = Collections.synchronizedMap(new WeakHashMap<>());
-
-    private enum LateValidation
-    {
-        /** The body has written, or has read other keys than those that were made current. */
-        ALWAYS,
-        /** The store could not confirm that its data is current. Meanwhile the body runs on local data, as if it wrote. */
-        UNTIL_SUCCESS
-    }
+    private final ReadPointFinder readPoints;
+    /** The classes of the bodies that have written, or have read other keys than those that were made current. */
+    private final Set<Class<?>> lateClasses = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     TransactionRunner(final Connection connection, final long timeoutNs)
     {
@@ -53,6 +42,7 @@ final class TransactionRunner
         this.timeoutNs = timeoutNs;
         random = new Random(connection.session());
         reservation = new Reservation(connection, random);
+        readPoints = new ReadPointFinder(connection, timeoutNs);
     }
 
     /**
@@ -87,7 +77,7 @@ final class TransactionRunner
     {
         private final Consumer<Transaction> body;
         private final Class<?> bodyClass;
-        private final LateValidation lateValidation;
+        private final boolean isValidatedLate;
         private int attempt;
         private int conflictCount;
         /** The keys of the attempts that have conflicted; null before the first. */
@@ -104,7 +94,7 @@ final class TransactionRunner
         {
             this.body = body;
             this.bodyClass = bodyClass;
-            lateValidation = lateValidations.get(bodyClass);
+            isValidatedLate = lateClasses.contains(bodyClass);
         }
 
         Answer run()
@@ -119,11 +109,6 @@ final class TransactionRunner
                 }
 
                 answer = retry(answer, deadlineNs);
-            }
-
-            if (LateValidation.UNTIL_SUCCESS == lateValidation)
-            {
-                lateValidations.remove(bodyClass, lateValidation);
             }
 
             return answer;
@@ -183,33 +168,11 @@ final class TransactionRunner
         @Override
         public View open(final byte[] key, final Range range)
         {
-            if (0 == attempt && null == lateValidation && (null != key || null != range) && isIdle())
+            final long timestamp = 0 == attempt && !isValidatedLate && (null != key || null != range) ?
+                connection.withLock(() -> makeCurrent(key, range)) : null == point ? 0 : point.timestamp();
+            if (0 != timestamp)
             {
-                try
-                {
-                    return openCurrent(key, range);
-                }
-                catch (final StoreException ex)
-                {
-                    lateValidations.putIfAbsent(bodyClass, LateValidation.UNTIL_SUCCESS);
-                    throw ex;
-                }
-            }
-
-            return openAtPoint();
-        }
-
-        /** Only a validation is ordered after the commands that the client has submitted. */
-        private boolean isIdle()
-        {
-            return connection.withLock(() -> 0 == connection.inFlight());
-        }
-
-        private View openAtPoint()
-        {
-            if (null != point)
-            {
-                return new View(connection, ReadMode.AT, point.timestamp(), View.Purpose.TRANSACTION);
+                return new View(connection, ReadMode.AT, timestamp, View.Purpose.TRANSACTION);
             }
 
             // A retry must see the change that it has conflicted with, whichever shard it reads first.
@@ -218,54 +181,27 @@ final class TransactionRunner
             return new View(connection, ReadMode.APPLIED, lowestTimestamp, View.Purpose.TRANSACTION);
         }
 
-        /** Opens a view in which the first read is linearizable, if that takes no more than a validation would. */
-        private View openCurrent(final byte[] key, final Range range)
+        /** Returns a timestamp at which the first read is current, or 0. */
+        private long makeCurrent(final byte[] key, final Range range)
         {
-            if (!isSharded())
+            if (connection.inFlight() > 0)
             {
-                final View view = new View(connection, ReadMode.CURRENT, 0, View.Purpose.TRANSACTION);
-                view.timestamp();
-                isCurrent = true;
-
-                return view;
+                return 0; // Only a validation is ordered after the commands that the client has submitted.
             }
 
-            final Batch conditions = new Batch();
-            if (null != key)
+            if (!connection.router.isSharded())
             {
-                final View view = new View(connection, ReadMode.CURRENT, 0, View.Purpose.SINGLE_CALL);
-                view.find(key, true);
-                point = new ReadPoint(view.timestamp(), new KeySet().add(conditions.expect(key, 0)));
-            }
-            else if (range.limit >= Integer.MAX_VALUE)
-            {
-                conditions.readRange(range.from, range.to);
-                point = connection.withLock(() -> checkFirst(conditions));
+                final long timestamp = readPoints.currentTimestamp();
+                isCurrent = 0 != timestamp;
+                if (!connection.router.isSharded())
+                {
+                    return timestamp;
+                }
             }
 
-            return openAtPoint();
-        }
+            point = null != key ? readPoints.forKey(key) : range.limit >= Integer.MAX_VALUE ? readPoints.forRange(range) : null;
 
-        private ReadPoint checkFirst(final Batch conditions)
-        {
-            if (null == conditions.soleShard(connection.router.routes()))
-            {
-                return null;
-            }
-
-            final long routesVersion = connection.router.routesVersion();
-            final Answer check = withoutDoubt(connection.call(conditions, 0));
-            if (!CHECK_RESULTS.contains(check.result()))
-            {
-                throw connection.toException(check);
-            }
-
-            if (Result.TOO_LARGE == check.result())
-            {
-                lateValidations.put(bodyClass, LateValidation.ALWAYS);
-            }
-
-            return routesVersion == connection.router.routesVersion() ? ReadPoint.of(conditions, check) : null;
+            return null == point ? 0 : point.timestamp();
         }
 
         private Answer runAndCommit(final Transaction transaction)
@@ -318,9 +254,9 @@ final class TransactionRunner
             finally
             {
                 isTooSlowToReserve |= attempt > 0 && connection.nanoTime() - startNs >= Reservation.DURATION_NS_MAX;
-                if (LateValidation.ALWAYS != lateValidation && (transaction.hasWritten() || hasMissedFirstPoint(transaction)))
+                if (!isValidatedLate && (transaction.hasWritten() || hasMissedFirstPoint(transaction)))
                 {
-                    lateValidations.put(bodyClass, LateValidation.ALWAYS);
+                    lateClasses.add(bodyClass);
                 }
             }
         }
