@@ -121,7 +121,7 @@ final class SimFairnessScript
                 }
             }));
             final long nextNs = world.nowNs() + MS;
-            store.await("time stands still", () -> world.nowNs() > nextNs);
+            store.await("no time passes", () -> world.nowNs() > nextNs);
         }
         rivals.addAll(added);
     }

@@ -252,8 +252,8 @@ final class SimShardClient
                 attempt.writeTo(transaction);
             };
             // The client remembers what each class of body has done, so each kind of transaction needs a class of its own.
-            final Answer answer = client.commitTransaction(!writes.isEmpty() ? body : 1 == queries.size() ? body::accept :
-                body.andThen((transaction) -> { }));
+            final Answer answer = client.commitTransaction(!writes.isEmpty() ? body :
+                1 == queries.size() ? (transaction) -> body.accept(transaction) : body.andThen((transaction) -> { }));
             if (writes.isEmpty())
             {
                 end(attempts.getLast(), answer.timestamp());

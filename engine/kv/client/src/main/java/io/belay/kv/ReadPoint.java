@@ -12,7 +12,7 @@ import java.util.Arrays;
 record ReadPoint(long timestamp, KeySet keys)
 {
     /**
-     * Derives a point from the response to conditions that one shard has checked. A shard looks for locks before it looks for
+     * Derives a point from the response of a single shard to some conditions. A shard looks for locks before it looks for
      * changes, so even a conflict shows that no transaction was about to write the keys at the timestamp of the response.
      *
      * @return null if the response does not show that.
