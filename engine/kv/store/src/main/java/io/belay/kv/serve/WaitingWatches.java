@@ -136,7 +136,7 @@ final class WaitingWatches
     {
         for (final Intent intent : locks.intents().values())
         {
-            for (int i = 0; intent.timestamp() > checkedUpTo && i < intent.locks().size(); i++)
+            for (int i = 0; intent.timestamp() > checkedUpTo && !intent.isReservation() && i < intent.locks().size(); i++)
             {
                 final Lock lock = intent.locks().get(i);
                 if (lock.isWrite() && null != lock.to())
