@@ -148,6 +148,12 @@ enum Scenario
     SHARD_MOVE_AFTER_A_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToAShardThatHasFailedOver()),
     /** SETTLED: the same for a shard other than the first, whose new owner does not announce the move. */
     SHARD_MOVE_AFTER_A_LATER_SHARDS_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToALaterShardThatHasFailedOver()),
+    /** SETTLED and ORDERED: pipelined requests follow a batch that waits for a stalled shard. */
+    SHARD_STALLS(Mix.SHARDS, (script) -> script.shards().passAStalledShard()),
+    /** SETTLED: a client polls less often than a lock lasts. */
+    SHARD_CLIENT_POLLS_RARELY(Mix.SHARDS, (script) -> script.shards().pollRarely()),
+    /** SEEN: possibly stale reads begin at a shard that is idle. */
+    SHARD_IDLE_BESIDE_ANOTHER(Mix.SHARDS, (script) -> script.shards().readAppliedAtAnIdleShard()),
     /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
     SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
     /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */

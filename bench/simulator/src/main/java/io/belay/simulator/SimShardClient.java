@@ -41,6 +41,8 @@ final class SimShardClient
     private static final Duration PIN_DURATION = Duration.ofSeconds(20);
 
     final SimStoreProcess process;
+    /** The result of the last write that has failed, or null. */
+    Result lastFailure;
 
     private final SimWorld world;
     private final SimShardedStore store;
@@ -148,6 +150,7 @@ final class SimShardClient
         process.checkAlive();
         world.trace(() -> process + " gets " + result + " for operation " + operation.id);
         world.tally().onStoreAnswer("write " + result);
+        lastFailure = result;
         if (Result.UNKNOWN == result)
         {
             operation.wasInDoubt = true;

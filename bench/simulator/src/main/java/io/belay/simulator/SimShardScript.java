@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 
 import org.agrona.collections.MutableBoolean;
 
+import io.belay.kv.Range;
+import io.belay.kv.Result;
+import io.belay.kv.View;
 import io.belay.simulator.SimOperation.Verb;
 import io.belay.simulator.SimOperation.Write;
 import io.belay.simulator.SimShardClient.Query;
@@ -221,6 +224,64 @@ final class SimShardScript
         store.move(writer, "b", second);
         requireMovedRangeFound(Query.ALL);
         owner.start();
+    }
+
+    void passAStalledShard()
+    {
+        store.move(writer, "e", spare);
+        put(writer, "a0", "d0", "e0");
+        world.nodes().forEach((node) -> store.shard(second).at(node).pause(2_000 * MS));
+        run(writer, (client) ->
+        {
+            client.submit(puts("b0", "d0"));
+            client.submit(puts("d1"));
+            client.submitGet("b0");
+            client.submit(puts("a0"));
+            client.submit(puts("a1", "e0"));
+            client.submitGet("a0");
+            client.submit(puts("b0", "e0"));
+            client.submit(puts("b0"));
+            final long endNs = world.nowNs() + 1_500 * MS;
+            while (world.nowNs() < endNs)
+            {
+                client.client().await(100 * MS);
+            }
+            Property.SETTLED.check(client.client().inFlight() <= 5, () -> "requests on other keys wait for a stalled shard");
+            client.awaitResponses();
+        });
+    }
+
+    void pollRarely()
+    {
+        world.pass(1_000 * MS);
+        run(writer, (client) ->
+        {
+            client.submit(puts("a0", "d0"));
+            client.submit(puts("a1", "d1"));
+            while (client.client().inFlight() > 0)
+            {
+                client.client().await(0);
+                final long endNs = world.nowNs() + 1_400 * MS;
+                client.process.await(() -> world.nowNs() >= endNs);
+            }
+            Property.SETTLED.check(null == client.lastFailure || Result.ABORTED == client.lastFailure,
+                () -> "a batch for healthy shards ends " + client.lastFailure);
+        });
+    }
+
+    void readAppliedAtAnIdleShard()
+    {
+        world.pass(2_000 * MS);
+        put(writer, "d1");
+        run(other, (client) -> Property.SEEN.check(3 == client.client().applied().scan(Range.all()).size(),
+            () -> "a scan is as old as the idle shard"));
+        world.pass(2_000 * MS);
+        put(writer, "c0");
+        run(other, (client) ->
+        {
+            final View view = client.client().applied();
+            Property.SEEN.check(null != view.get("b0") && null != view.get("c0"), () -> "a view is as old as the idle shard");
+        });
     }
 
     void dieAfterTheRelease()

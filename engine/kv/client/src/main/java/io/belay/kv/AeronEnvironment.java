@@ -35,7 +35,6 @@ final class AeronEnvironment implements ClientEnvironment
      */
     static final long NODE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int RESEND_BYTES = 4 << 20;
     private final BelayStore.Context context;
     private final BelayDriver driver;
     private final Path directory;
@@ -73,6 +72,12 @@ final class AeronEnvironment implements ClientEnvironment
     public long nanoTime()
     {
         return System.nanoTime();
+    }
+
+    @Override
+    public long epochMs()
+    {
+        return System.currentTimeMillis();
     }
 
     @Override
@@ -155,7 +160,7 @@ final class AeronEnvironment implements ClientEnvironment
     private BelayClient.Context clientContext(final ReplicaSelector replicas)
     {
         final BelayClient.Context client = new BelayClient.Context().streams(aeron).aeronDirectoryName(directory.toString())
-            .connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs)).resendBufferLength(RESEND_BYTES)
+            .connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
             .outcomeTimeoutNs(context.timeoutNs).node(replicas.lastStatus().node()).errorHandler(context.errorHandler);
 
         return context.isRemote ? NodeAddresses.addRemoteNodes(replicas.nodes(), client) : client;

@@ -373,6 +373,33 @@ public final class Batch
         }
     }
 
+    /** Tests a key, or a range if {@code to} is not null, and owns the arrays. */
+    @FunctionalInterface
+    interface KeyTest
+    {
+        boolean test(byte[] from, byte[] to);
+    }
+
+    /** Returns whether any key or range passes a test. Unlike {@link #forEach}, it copies no values. */
+    boolean anyKey(final KeyTest test)
+    {
+        int offset = 0;
+        for (int row = 0; row < count * ROW_LENGTH; row += ROW_LENGTH)
+        {
+            final int valueOffset = offset + (int)rows[row + 1];
+            final int end = valueOffset + (int)rows[row + 2];
+            if (test.test(Arrays.copyOfRange(bytes.byteArray(), offset, valueOffset),
+                isRange(Operation.get((short)rows[row])) ? Arrays.copyOfRange(bytes.byteArray(), valueOffset, end) : null))
+            {
+                return true;
+            }
+
+            offset = end;
+        }
+
+        return false;
+    }
+
     Batch copy()
     {
         final Batch copy = new Batch();

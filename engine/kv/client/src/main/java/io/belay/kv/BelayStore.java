@@ -85,7 +85,8 @@ public final class BelayStore extends Reads implements AutoCloseable
 {
     /**
      * Returned by {@link #submit} and {@link #submitGet} as back pressure: 1,024 commands, or 1,024 gets, are in flight, and
-     * nothing was submitted. Call {@link #await}, then try again.
+     * nothing was submitted. Call {@link #await}, then try again. Requests that have waited half a second for a shard do not
+     * count against those for other shards.
      */
     public static final long TRY_LATER = -1;
 
@@ -170,7 +171,8 @@ public final class BelayStore extends Reads implements AutoCloseable
     /**
      * Creates a view for possibly stale reads, served from whatever the replica has applied. A read takes one round trip to the
      * replica and does not require the market to have an owner. The view includes everything that this client has written or read
-     * before, but may lack recent writes of other clients. This method itself does not block.
+     * before, but may lack recent writes of other clients. If the first read finds its shard idle while others are written, it
+     * also appends to that shard, at most once a second, or ten times for scans across shards. This method itself does not block.
      *
      * @return a new view.
      */
@@ -466,6 +468,8 @@ public final class BelayStore extends Reads implements AutoCloseable
      * failover. A command that fails does not stop later ones. If its result is {@link Result#UNKNOWN}, it may still take effect
      * after them, for example through {@link #resend}. In a store of format 3, a command that is sent again may be overtaken.
      * In a sharded store, commands for different shards may overtake each other, and one that spans shards runs alone.
+     * However, once it waits for a shard that has not responded for half a second, it keeps its order only with commands that
+     * share a key with it.
      * <p>
      * This method blocks while another thread uses the store, and while the client connects to the market's owner. After half a
      * second without a response, it also waits for one round trip to the replica, but for no longer than half a second.
@@ -501,7 +505,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         connection.lock.acquireToSubmit();
         try
         {
-            return connection.isFull() ? TRY_LATER : connection.submitPipelined(batch);
+            return connection.isFull(batch) ? TRY_LATER : connection.submitPipelined(batch);
         }
         finally
         {
@@ -526,8 +530,8 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     /**
      * Like {@link #submitGet}, but the read does not wait for this client's writes that are in flight, and may not see them. It
-     * is still linearizable. This suits a server that shares one client among independent requests. Gets are sent in order, so
-     * one that follows a {@link #submitGet} waits for the same writes.
+     * is still linearizable. This suits a server that shares one client among independent requests. A get that follows a
+     * {@link #submitGet} waits for the same writes.
      *
      * @param key the key, 1 to 500 bytes.
      * @return the request id, which {@link Answer#ticket} repeats, or {@link #TRY_LATER} if too many gets are in flight.

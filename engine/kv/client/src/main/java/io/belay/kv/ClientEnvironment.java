@@ -9,6 +9,12 @@ interface ClientEnvironment extends AutoCloseable
 {
     long nanoTime();
 
+    /** Returns the wall-clock time, or 0 if there is none. It only saves requests. */
+    default long epochMs()
+    {
+        return 0;
+    }
+
     /** Returns a random number from which the session id is derived. */
     long randomSeed();
 

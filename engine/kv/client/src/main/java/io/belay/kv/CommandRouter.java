@@ -1,57 +1,74 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.StoreFormat;
+import org.agrona.collections.MutableLong;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Sends each command of the application to its shard, follows redirections, and issues the tickets. It reads no clock.
  * <p>
  * Commands for the same shard take effect in order. To keep that order while ranges move, a command is held back while earlier
  * ones are being redirected or were sent by other routes. A transaction across shards runs alone, after all earlier commands.
+ * <p>
+ * The exception is a command that waits for a {@linkplain ShardConnection#isStalled stalled} shard. It is <em>parked</em>: later
+ * commands pass it unless they share a key with it, or both are for the same single shard. Those are parked too.
  */
 final class CommandRouter
 {
-    private static final int WINDOW = PendingCommands.WINDOW;
+    private static final int WINDOW = TicketWindow.SIZE;
     private static final int FRAME_LENGTH_MAX = 1 << 20;
 
     private final ShardRouter router;
     private final long timeoutNs;
     private final Consumer<Answer> handler;
     private final Consumer<Answer> onShardAnswer = this::onShardAnswer;
-    private final Submission[] submissions = new Submission[WINDOW];
-    /** The submissions whose batches have no shard yet, by ticket. */
+    private final Predicate<Submission> isActive = this::isActive;
+    private final TicketWindow<Submission> window = new TicketWindow<>(1, Submission::new);
+    /** The submissions whose batches have no shard yet and are not parked, by ticket. */
     private final PriorityQueue<Submission> held = new PriorityQueue<>(Comparator.comparingLong((each) -> each.ticket));
+    /** The submissions whose transactions have begun. A further one begins only while all of them are parked. */
+    private final List<Submission> running = new ArrayList<>();
+    /** The parked submissions, running or not, with their keys, and the shards at which later commands must wait for them. */
+    private final List<Submission> parked = new ArrayList<>();
+    private final ReservedKeys parkedKeys = new ReservedKeys();
+    private final Set<ShardConnection> reservedShards = new HashSet<>();
+    /** The shards that were stalled in the last duty cycle. */
+    private final List<ShardConnection> stalledShards = new ArrayList<>();
     private final Answer failure = new Answer();
     private final SplittableRandom random;
-    private CrossShardTransaction transaction;
-    private Submission transactionOwner;
-    private long transactionSequence = CrossShardTransaction.FIRST_SEQUENCE;
-    private long oldest = 1;
-    private long firstUntimed = 1;
-    private long next = 1;
-    private int count;
+    private final MutableLong transactionSequence = new MutableLong(CrossShardTransaction.FIRST_SEQUENCE);
+    private long unparkedNs;
     /** The number of batches that are with their shards, and the routes by which they were sent. */
     private int dispatchedCount;
-    private long dispatchedRoutes;
+    private RangeMap<String> dispatchedRoutes;
+    private long dispatchedVersion;
+    /** The result for a batch that times out behind transactions, without having waited for any shard itself. */
+    private Result heldResult = Result.NO_OWNER;
     /** The result for commands that cannot be in a log, while commands are being failed; otherwise null. */
     private Result cancellation;
 
-    private static final class Submission
+    private static final class Submission extends TicketWindow.Request
     {
-        private long ticket;
         private long start;
-        private long sinceNs;
-        private boolean isPending;
         private boolean isBatch;
+        private boolean isParked;
         /** The batch, unless its shard has it. */
         private Batch batch;
+        private CrossShardTransaction transaction;
         /** The shard that has the frame, or that has redirected it, or that it waits for. */
         private ShardConnection shard;
+        /** The stalled shard because of which it was last parked, or null. */
+        private ShardConnection obstacle;
         private long shardTicket;
         private AddressedCommand address;
     }
@@ -62,45 +79,86 @@ final class CommandRouter
         this.timeoutNs = timeoutNs;
         this.handler = handler;
         random = new SplittableRandom(router.first.replicas.session);
-        Arrays.setAll(submissions, (i) -> new Submission());
     }
 
-    private Submission submission(final long ticket)
-    {
-        return submissions[(int)ticket & (WINDOW - 1)];
-    }
-
+    /** Returns whether the window is full. Commands that wait for stalled shards do not count. */
     boolean isFull()
     {
-        return next - oldest >= WINDOW;
+        return window.isRingFull() && (!router.isSharded() || window.count() - stalledCount() >= WINDOW);
+    }
+
+    /** Also returns true if the batch would wait for a stalled shard, and a second window is full of commands that do. */
+    boolean isFull(final Batch batch)
+    {
+        return window.isRingFull() && (isFull() || (stalledCount() >= WINDOW && (parkedKeys.overlaps(batch) ||
+            shardsOf(batch).stream().anyMatch((shard) -> stalledShards.contains(shard) || reservedShards.contains(shard)))));
+    }
+
+    private int stalledCount()
+    {
+        return parked.size() + stalledDispatchedCount();
+    }
+
+    private int stalledDispatchedCount()
+    {
+        int count = 0;
+        for (int i = 0; i < stalledShards.size(); i++)
+        {
+            count += stalledShards.get(i).dispatchedCount;
+        }
+
+        return count;
     }
 
     /** Returns the number of responses that the handler has yet to receive. */
     int count()
     {
-        return count;
+        return window.count();
     }
 
     long lastTicket()
     {
-        return next - 1;
+        return window.nextTicket() - 1;
     }
 
     boolean isCompleteUpTo(final long ticket)
     {
-        return oldest > ticket;
+        return window.oldestTicket() > ticket;
+    }
+
+    /** Returns the ticket of the oldest command that is neither complete nor waiting for a stalled shard, or else the next. */
+    long oldestActiveTicket()
+    {
+        return hasStall() && areRoutesSettled() ? window.oldestTicket(isActive) : window.oldestTicket();
+    }
+
+    private boolean isActive(final Submission submission)
+    {
+        return !submission.isParked &&
+            !(submission.isBatch && null == submission.batch && stalledShards.contains(submission.shard));
+    }
+
+    /** Returns whether a command that waits for a stalled shard may write a key. */
+    boolean isStalled(final byte[] key)
+    {
+        final ShardConnection shard = router.shardOf(key);
+
+        return parkedKeys.contains(key) || (shard.dispatchedCount > 0 && stalledShards.contains(shard));
+    }
+
+    private boolean hasStall()
+    {
+        return !stalledShards.isEmpty() || !parked.isEmpty();
     }
 
     private Submission add(final boolean isBatch, final long start)
     {
-        final Submission submission = submission(next);
-        submission.ticket = next++;
+        final Submission submission = window.add();
         submission.start = start;
-        submission.isPending = true;
         submission.isBatch = isBatch;
         submission.shard = null;
+        submission.obstacle = null;
         submission.address = null;
-        count++;
 
         return submission;
     }
@@ -114,7 +172,7 @@ final class CommandRouter
     {
         final String name = batch.soleShard(router.routes());
         final ShardConnection shard = null == name ? null : router.shard(name);
-        if (null != shard && null == transaction && held.isEmpty() && mayDispatch(shard))
+        if (null != shard && held.isEmpty() && !hasActiveTransaction() && !isBehindParked(batch, shard) && mayDispatch(shard))
         {
             final long shardTicket = append(shard, batch, start, nowNs);
 
@@ -145,15 +203,51 @@ final class CommandRouter
     {
         final ShardConnection shard = router.shard(address.shard());
         final long ticket = track(shard, shard.pendingCommands.addResend(command));
-        submission(ticket).address = address;
+        window.find(ticket).address = address;
 
         return ticket;
+    }
+
+    private boolean hasActiveTransaction()
+    {
+        for (int i = 0; i < running.size(); i++)
+        {
+            if (!running.get(i).isParked)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private boolean isBehindParked(final Batch batch, final ShardConnection shard)
+    {
+        return !parked.isEmpty() && (reservedShards.contains(shard) || parkedKeys.overlaps(batch));
     }
 
     private boolean mayDispatch(final ShardConnection shard)
     {
         return shard.hasLogOpened() && !shard.pendingCommands.isFull() && !shard.pendingCommands.hasRedirected() &&
-            (0 == dispatchedCount || dispatchedRoutes == router.routesVersion());
+            areRoutesSettled();
+    }
+
+    /** Returns whether the present routes lead the keys of all dispatched batches to the shards that have those batches. */
+    private boolean areRoutesSettled()
+    {
+        return 0 == dispatchedCount || dispatchedVersion == router.routesVersion();
+    }
+
+    /** Batches at stalled shards need not complete before new routes apply, if these give those shards the same keys. */
+    private void settleRoutes()
+    {
+        if (!areRoutesSettled() && dispatchedCount == stalledDispatchedCount() && stalledShards.stream().allMatch((shard) ->
+            0 == shard.dispatchedCount || !dispatchedRoutes.combine(router.routes(),
+            (before, now) -> shard.name.equals(before) == shard.name.equals(now)).values().contains(false)))
+        {
+            dispatchedRoutes = router.routes();
+            dispatchedVersion = router.routesVersion();
+        }
     }
 
     /** If the shard's last timestamp is not recent, a batch without a start timestamp waits there for one. */
@@ -162,7 +256,9 @@ final class CommandRouter
         final long shardTicket = shard.pendingCommands.add(
             batch, 0 != start ? start : shard.replicas.isFresh(nowNs) ? shard.replicas.highestTimestamp() : 0);
         dispatchedCount++;
-        dispatchedRoutes = router.routesVersion();
+        shard.dispatchedCount++;
+        dispatchedRoutes = router.routes();
+        dispatchedVersion = router.routesVersion();
 
         return shardTicket;
     }
@@ -179,8 +275,9 @@ final class CommandRouter
 
     private void onShardAnswer(final Answer answer)
     {
-        final Submission submission = submission(answer.ticket());
+        final Submission submission = window.find(answer.ticket());
         dispatchedCount -= submission.isBatch ? 1 : 0;
+        submission.shard.dispatchedCount -= submission.isBatch ? 1 : 0;
         answer.shard = submission.shard.name;
         if (answer.isRedirected && submission.isBatch && null != cancellation)
         {
@@ -189,8 +286,7 @@ final class CommandRouter
         else if (answer.isRedirected && submission.isBatch)
         {
             submission.batch = FrameEncoder.decodeBatch(answer.command());
-            held.add(submission);
-            router.onRedirect(submission.shard, null);
+            redirect(submission);
         }
         else
         {
@@ -203,42 +299,108 @@ final class CommandRouter
         }
     }
 
+    private void redirect(final Submission submission)
+    {
+        unpark(); // Later batches may be parked, and this one must not wait behind them.
+        held.add(submission);
+        router.onRedirect(submission.shard, null);
+    }
+
     /** Must run after the shards have received their responses, and before they send. */
     void doWork(final long nowNs)
     {
-        for (; firstUntimed < next; firstUntimed++)
+        window.startTimeouts(nowNs);
+        if (router.isSharded() && (hasStall() || window.waitedNs(nowNs) >= ShardConnection.STALL_NS))
         {
-            submission(firstUntimed).sinceNs = nowNs;
+            reviewStalls(nowNs);
         }
 
         boolean hasProgressed = true;
         while (hasProgressed)
         {
-            hasProgressed = null != transaction ? pollTransaction(nowNs) : !held.isEmpty() && dispatchOldest(nowNs);
+            hasProgressed = pollTransactions(nowNs) || (!held.isEmpty() && !hasActiveTransaction() && dispatchOldest(nowNs));
         }
     }
 
-    private boolean pollTransaction(final long nowNs)
+    /** Finds the stalled shards, and from time to time lets the parked batches try again, or time out. */
+    private void reviewStalls(final long nowNs)
     {
-        final Answer answer = transaction.poll(nowNs);
-        if (null != answer)
+        stalledShards.clear();
+        for (int i = 0; i < router.shards.size(); i++)
         {
-            endTransaction(answer);
+            if (router.shards.get(i).isStalled(nowNs))
+            {
+                stalledShards.add(router.shards.get(i));
+            }
         }
 
-        return null != answer;
+        settleRoutes();
+        if (nowNs - unparkedNs >= ReplicaSelector.PROBE_NS || nowNs - unparkedNs < 0)
+        {
+            unparkedNs = nowNs;
+            unpark();
+        }
     }
 
-    private void endTransaction(final Answer answer)
+    private void park(final Submission submission)
     {
-        final Submission submission = transactionOwner;
-        transactionSequence = transaction.lastSequence();
-        transaction = null;
+        submission.isParked = true;
+        parked.add(submission);
+        parkedKeys.add(submission.batch);
+    }
+
+    private void unpark()
+    {
+        for (int i = 0; i < parked.size(); i++)
+        {
+            parked.get(i).isParked = false;
+            if (null == parked.get(i).transaction)
+            {
+                held.add(parked.get(i));
+            }
+        }
+
+        parked.clear();
+        parkedKeys.clear();
+        reservedShards.clear();
+    }
+
+    /** Returns whether a transaction has ended. */
+    private boolean pollTransactions(final long nowNs)
+    {
+        for (int i = 0; i < running.size(); i++)
+        {
+            final Submission submission = running.get(i);
+            final Answer answer = submission.transaction.poll(nowNs);
+            if (null != answer)
+            {
+                endTransaction(submission, answer);
+                return true;
+            }
+
+            if (!submission.isParked && submission.transaction.isStalled(nowNs))
+            {
+                park(submission);
+            }
+        }
+
+        return false;
+    }
+
+    private void endTransaction(final Submission submission, final Answer answer)
+    {
+        if (submission.isParked)
+        {
+            unpark();
+        }
+
+        running.remove(submission);
+        submission.transaction = null;
+        heldResult = Result.ABORTED == answer.result() || Result.LOCKED == answer.result() ? answer.result() : Result.NO_OWNER;
         if (answer.isRedirected)
         {
             submission.shard = router.shard(answer.shard);
-            held.add(submission);
-            router.onRedirect(submission.shard, null);
+            redirect(submission);
         }
         else
         {
@@ -252,24 +414,106 @@ final class CommandRouter
         final Submission submission = held.element();
         if (nowNs - submission.sinceNs >= timeoutNs)
         {
-            fail(held.remove(), null == submission.shard ? Result.NO_OWNER : submission.shard.unavailability());
+            submission.shard = null != submission.obstacle ? submission.obstacle : submission.shard;
+            fail(held.remove(), null == submission.shard ? heldResult : submission.shard.unavailability());
             return true;
         }
 
+        final String name = submission.batch.soleShard(router.routes());
+        if (hasStall() && (null == name ? parkTransaction(submission, nowNs) : parkBatch(submission, router.shard(name), nowNs)))
+        {
+            return true;
+        }
+
+        submission.obstacle = null;
         if (null != submission.shard && submission.shard.ranges.isRefreshing() && null != submission.shard.replicas.selected())
         {
             return false;
         }
 
-        final String name = submission.batch.soleShard(router.routes());
-        if (null == name && 0 == dispatchedCount)
+        if (null != name)
         {
-            transactionOwner = held.remove();
-            transaction = new CrossShardTransaction(router, submission.batch, submission.start,
-                new CrossShardTransaction.Attempts(submission.sinceNs, timeoutNs, transactionSequence, random));
+            return dispatch(submission, router.shard(name), nowNs);
         }
 
-        return null == name ? null != transaction : dispatch(submission, router.shard(name), nowNs);
+        // The dispatched batches of stalled shards have other keys, or the transaction would have been parked.
+        if (dispatchedCount > stalledDispatchedCount() || !areRoutesSettled())
+        {
+            return false;
+        }
+
+        running.add(held.remove());
+        submission.transaction = new CrossShardTransaction(router, submission.batch, submission.start,
+            new CrossShardTransaction.Attempts(submission.sinceNs, timeoutNs, transactionSequence, random));
+
+        return true;
+    }
+
+    /** Parks the oldest held batch if it must wait for a stalled shard, and returns whether it has. */
+    private boolean parkBatch(final Submission submission, final ShardConnection shard, final long nowNs)
+    {
+        final boolean isStalled = stalledShards.contains(shard);
+        if (!isBehindParked(submission.batch, shard) &&
+            (!isStalled || ((shard.hasLogOpened() || shard.connect(nowNs)) && mayDispatch(shard))))
+        {
+            return false;
+        }
+
+        submission.obstacle = isStalled ? shard : anyObstacle();
+        reservedShards.add(shard);
+        park(held.remove());
+
+        return true;
+    }
+
+    /** Like {@link #parkBatch}. The transaction has locked nothing yet, and reserves only the shards that are stalled. */
+    private boolean parkTransaction(final Submission submission, final long nowNs)
+    {
+        ShardConnection obstacle = null;
+        for (final ShardConnection shard : shardsOf(submission.batch))
+        {
+            if (stalledShards.contains(shard))
+            {
+                obstacle = shard;
+                shard.connect(nowNs);
+                reservedShards.add(shard);
+            }
+        }
+
+        if (null == obstacle && !parkedKeys.overlaps(submission.batch))
+        {
+            return false;
+        }
+
+        submission.obstacle = null != obstacle ? obstacle : anyObstacle();
+        park(held.remove());
+
+        return true;
+    }
+
+    private ShardConnection anyObstacle()
+    {
+        return stalledShards.isEmpty() ? null : stalledShards.get(0);
+    }
+
+    private List<ShardConnection> shardsOf(final Batch batch)
+    {
+        final List<ShardConnection> shards = new ArrayList<>();
+        batch.anyKey((from, to) ->
+        {
+            if (null == to)
+            {
+                shards.add(router.shardOf(from));
+            }
+            else
+            {
+                router.routes().valuesIn(from, to).forEach((name) -> shards.add(router.shard(name)));
+            }
+
+            return false;
+        });
+
+        return shards;
     }
 
     private boolean dispatch(final Submission submission, final ShardConnection shard, final long nowNs)
@@ -300,13 +544,18 @@ final class CommandRouter
     /** Fails one submission immediately, as its timeout would. */
     void cancel(final long ticket, final Result unsentResult)
     {
-        final Submission submission = submission(ticket);
+        final Submission submission = window.find(ticket);
         cancellation = unsentResult;
         try
         {
-            if (null != transaction && submission == transactionOwner)
+            if (submission.isParked)
             {
-                endTransaction(transaction.cancel(unsentResult));
+                unpark();
+            }
+
+            if (null != submission.transaction)
+            {
+                endTransaction(submission, submission.transaction.cancel(unsentResult));
             }
             else if (held.remove(submission))
             {
@@ -330,9 +579,9 @@ final class CommandRouter
      */
     void failAll(final Result unsentResult)
     {
-        while (count > 0)
+        while (window.count() > 0)
         {
-            cancel(oldest, unsentResult);
+            cancel(window.oldestTicket(), unsentResult);
         }
     }
 
@@ -345,14 +594,8 @@ final class CommandRouter
     private void complete(final Submission submission, final Answer answer)
     {
         router.observe((submission.isBatch || null != submission.address) && answer.isDone() ? answer.timestamp() : 0);
-        submission.isPending = false;
         submission.batch = null;
-        count--;
-        while (oldest < next && !submission(oldest).isPending)
-        {
-            oldest++;
-        }
-
+        window.remove(submission);
         handler.accept(answer);
     }
 }

@@ -89,6 +89,11 @@ final class Connection implements AutoCloseable
         return environment.nanoTime();
     }
 
+    long epochMs()
+    {
+        return environment.epochMs();
+    }
+
     long session()
     {
         return first.replicas.session;
@@ -419,9 +424,14 @@ final class Connection implements AutoCloseable
         return !isFull();
     }
 
-    boolean isFull()
+    private boolean isFull()
     {
         return commands.isFull();
+    }
+
+    boolean isFull(final Batch batch)
+    {
+        return commands.isFull(batch);
     }
 
     private void awaitWindowSpace()
@@ -456,9 +466,13 @@ final class Connection implements AutoCloseable
 
     int commandLengthMax()
     {
-        awaitWritable(first);
+        requireUsable();
+        if (!router.anyAvailable().isWritable(nanoTime()) && !await((nowNs) -> router.anyAvailable().connect(nowNs), first))
+        {
+            throw failures.notWritable(router.anyAvailable());
+        }
 
-        return first.log.lengthMax();
+        return router.anyAvailable().log.lengthMax();
     }
 
     boolean isUpgraded()
@@ -478,7 +492,8 @@ final class Connection implements AutoCloseable
         if (!isUpgraded())
         {
             requestStatus(List.of(first));
-            if (!await((nowNs) -> null != first.replicas.selected() && !first.replicas.selected().isStatusPending(), first))
+            if (!await((nowNs) -> router.isSharded() ||
+                (null != first.replicas.selected() && !first.replicas.selected().isStatusPending()), first))
             {
                 throw failures.noStore(first);
             }
@@ -528,8 +543,9 @@ final class Connection implements AutoCloseable
         final ShardConnection shard = null == name ? null : router.shard(name);
         long nowNs = nanoTime();
         if (null != shard && !shard.replicas.isFresh(nowNs) && !shard.pendingCommands.isStartNeeded() &&
-            (shard.hasLogOpened() || 0 == commands.count()))
+            (shard.hasLogOpened() || 0 == commands.count()) && !(router.isSharded() && shard.isStalled(nowNs)))
         {
+            shard.onAwaited(nowNs);
             await((timeNs) -> shard.hasLogOpened() ? shard.replicas.isFresh(timeNs) : shard.isWritable(timeNs), () -> shard, 0,
                 START_TIMEOUT_NS);
             nowNs = nanoTime();
@@ -543,7 +559,7 @@ final class Connection implements AutoCloseable
     {
         requireUsable();
 
-        return cycle.pendingGets.isFull() ? BelayStore.TRY_LATER : cycle.pendingGets.add(key.clone(), isAfterCommands);
+        return cycle.pendingGets.isFull(key) ? BelayStore.TRY_LATER : cycle.pendingGets.add(key.clone(), isAfterCommands);
     }
 
     long nextPinId()

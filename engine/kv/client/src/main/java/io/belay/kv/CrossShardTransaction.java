@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import org.agrona.collections.MutableLong;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +38,7 @@ final class CrossShardTransaction
     private Answer lastRejection;
 
     /** @param lastSequence the last sequence that the client has used for such a transaction. */
-    record Attempts(long sinceNs, long timeoutNs, long lastSequence, SplittableRandom random)
+    record Attempts(long sinceNs, long timeoutNs, MutableLong lastSequence, SplittableRandom random)
     {
     }
 
@@ -101,14 +103,21 @@ final class CrossShardTransaction
         this.batch = batch;
         this.start = start;
         this.attempts = attempts;
-        sequence = attempts.lastSequence;
         retryNs = attempts.sinceNs;
         divide();
     }
 
-    long lastSequence()
+    /** Returns whether the transaction waits for a stalled shard, or for a lock that has lasted as long. */
+    boolean isStalled(final long nowNs)
     {
-        return sequence;
+        boolean isStalled = primary.shard.isStalled(nowNs);
+        for (int i = 0; i < secondaries.size(); i++)
+        {
+            isStalled |= secondaries.get(i).shard.isStalled(nowNs);
+        }
+
+        return isStalled || (null != lastRejection && Result.LOCKED == lastRejection.result() &&
+            nowNs - attempts.sinceNs >= ShardConnection.STALL_NS);
     }
 
     private void divide()
@@ -165,19 +174,28 @@ final class CrossShardTransaction
         ShardConnection missing = primary.shard.connect(nowNs) ? null : primary.shard;
         for (final Participant secondary : secondaries)
         {
-            missing = secondary.shard.connect(nowNs) ? missing : secondary.shard;
+            missing = secondary.shard.connect(nowNs) || (null != missing && !missing.seemsWritable()) ? missing : secondary.shard;
         }
 
-        if (nowNs - attempts.sinceNs >= attempts.timeoutNs && (null != missing || null != lastRejection))
+        final boolean isUnavailable = null != missing && !missing.seemsWritable();
+        if (nowNs - attempts.sinceNs >= attempts.timeoutNs && (isUnavailable || null != lastRejection))
         {
-            return null == missing ? lastRejection : failure(missing, missing.unavailability());
+            return isUnavailable ? failure(missing, missing.unavailability()) : lastRejection;
+        }
+
+        if (null != missing)
+        {
+            // Otherwise a client that polls rarely would have a recent timestamp of only some shards at a time.
+            primary.shard.replicas.probeIfDue(nowNs);
+            secondaries.forEach((secondary) -> secondary.shard.replicas.probeIfDue(nowNs));
         }
 
         if (null == missing && nowNs - retryNs >= 0 && !pausesForWaiters(nowNs))
         {
             phase = Phase.PREPARING;
             primaryStart = startOf(primary);
-            final byte[] head = ControlFrames.prepareHead(primary.shard.name, primaryStart, ++sequence);
+            sequence = attempts.lastSequence.incrementAndGet();
+            final byte[] head = ControlFrames.prepareHead(primary.shard.name, primaryStart, sequence);
             secondaries.forEach((secondary) -> secondary.send(head, startOf(secondary), sequence));
         }
 

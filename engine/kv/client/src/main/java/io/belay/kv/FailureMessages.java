@@ -162,7 +162,8 @@ final class FailureMessages
             case UNROUTABLE -> explainUnroutable(answer.key());
             case ABORTED -> "the transaction has changed nothing: it spans shards, and was aborted because it was not " +
                 "committed " +
-                "within a second of locking its keys. Check the shards with 'belay kv status', and run it again";
+                "within a second of locking its keys, or it has waited behind such a transaction. After submit, call await " +
+                "several times a second. Otherwise check the shards with 'belay kv status'. Then run it again";
             case NO_STORE -> noStore(router.shard(answer.shard)).getMessage();
             default -> noOwnerMessage(router.shard(answer.shard));
         };

@@ -5,15 +5,18 @@ import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadMode;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * The linearizable gets that a client has submitted without waiting. A get is sent once the commands that were submitted before
- * it are complete, so that it sees their writes. This class reads no clock.
+ * it are complete, so that it sees their writes. It does not wait for commands on other keys that wait for a stalled shard.
+ * This class reads no clock.
  */
 final class PendingGets
 {
-    static final int WINDOW = 1024;
+    static final int WINDOW = TicketWindow.SIZE;
 
     /** Keeps the tickets apart from those of commands. */
     private static final long FIRST_TICKET = 1L << 62;
@@ -23,24 +26,24 @@ final class PendingGets
     private final CommandRouter commands;
     private final long timeoutNs;
     private final Consumer<Answer> handler;
-    /** Created on demand, because most clients never submit a get. */
-    private final Get[] slots = new Get[WINDOW];
+    private final TicketWindow<Get> window = new TicketWindow<>(FIRST_TICKET, Get::new);
+    /** The gets that later ones have passed, because their keys wait for a stalled shard. */
+    private final List<Long> deferredTickets = new ArrayList<>();
     private final Answer answer = new Answer();
-    private long oldest = FIRST_TICKET;
     private long firstUnsent = FIRST_TICKET;
-    private long firstUntimed = FIRST_TICKET;
-    private long next = FIRST_TICKET;
-    private int count;
+    /** The last command that any get has had to wait for. */
+    private long lastCommand;
+    private long reviewedNs;
+    private boolean hasStall;
 
-    private final class Get
+    private final class Get extends TicketWindow.Request
     {
         private final RoutedRead read = new RoutedRead(router, this::onPage);
         private final PageReader reader = read.page;
-        private long ticket;
         private byte[] key;
         private long lastCommand;
-        private long sinceNs;
-        private boolean isPending;
+        /** The shard in whose window the get counts. */
+        private ShardConnection shard;
         /** A value that spans pages, and how much of it has arrived. */
         private Item item;
         private int receivedLength;
@@ -96,25 +99,16 @@ final class PendingGets
         this.handler = handler;
     }
 
-    private Get slot(final long ticket)
+    /** Returns whether a get must be refused. During a stall, each shard has a window of its own. */
+    boolean isFull(final byte[] key)
     {
-        final int index = (int)ticket & (WINDOW - 1);
-        if (null == slots[index])
-        {
-            slots[index] = new Get();
-        }
-
-        return slots[index];
-    }
-
-    boolean isFull()
-    {
-        return next - oldest >= WINDOW;
+        return window.isRingFull() && (!router.isSharded() ||
+            (window.count() >= WINDOW && (!hasStall || router.shardOf(key).getCount >= WINDOW)));
     }
 
     int count()
     {
-        return count;
+        return window.count();
     }
 
     /**
@@ -124,57 +118,88 @@ final class PendingGets
      */
     long add(final byte[] key, final boolean isAfterCommands)
     {
-        final Get get = slot(next);
-        get.ticket = next++;
+        final Get get = window.add();
+        lastCommand = isAfterCommands ? commands.lastTicket() : lastCommand;
         get.key = key;
-        get.lastCommand = isAfterCommands ? commands.lastTicket() : 0;
-        get.isPending = true;
+        get.lastCommand = lastCommand;
         get.receivedLength = 0;
+        get.shard = router.isSharded() ? router.shardOf(key) : router.first;
+        get.shard.getCount++;
+        get.read.shard = get.shard;
         get.read.lock = null;
-        count++;
 
         return get.ticket;
     }
 
-    /** Returns how long the oldest get has been waiting, or 0 if there is none. */
-    private long waitedNs(final long nowNs)
-    {
-        return oldest >= firstUntimed ? 0 : nowNs - slot(oldest).sinceNs;
-    }
-
     void doWork(final long nowNs)
     {
-        for (; firstUntimed < next; firstUntimed++)
+        window.startTimeouts(nowNs);
+        while (window.waitedNs(nowNs) >= timeoutNs)
         {
-            slot(firstUntimed).sinceNs = nowNs;
+            final Get get = window.oldest();
+            complete(get, null != get.read.lock ? Result.LOCKED : get.read.shard.unavailability(), 0);
         }
 
-        while (waitedNs(nowNs) >= timeoutNs)
+        final long waitedNs = window.waitedNs(nowNs);
+        hasStall = waitedNs >= ShardConnection.STALL_NS;
+        if (waitedNs >= ReplicaSelector.PROBE_NS)
         {
-            complete(slot(oldest), null != slot(oldest).read.lock ? Result.LOCKED : slot(oldest).read.shard.unavailability(), 0);
+            window.oldest().read.shard.replicas.probeIfDue(nowNs);
+            window.oldest().read.checkRoutes();
         }
 
-        if (waitedNs(nowNs) >= ReplicaSelector.PROBE_NS)
+        if (!deferredTickets.isEmpty() && nowNs - reviewedNs >= ReplicaSelector.PROBE_NS)
         {
-            slot(oldest).read.shard.replicas.probeIfDue(nowNs);
-            slot(oldest).read.checkRoutes();
+            reviewedNs = nowNs;
+            final long activeCommand = commands.oldestActiveTicket();
+            deferredTickets.removeIf((ticket) -> trySend(window.find(ticket), activeCommand));
         }
 
+        if (firstUnsent < window.nextTicket())
+        {
+            sendNew();
+        }
+    }
+
+    private void sendNew()
+    {
         // A replica of release 4599dc31 keeps only the last request of each client.
         final StoreReplicaConnection replica = router.first.replicas.selected();
-        final int sentMax = router.isSharded() || (null != replica && replica.hasInfo()) ? WINDOW : 1;
-        for (; firstUnsent < next && firstUnsent - oldest < sentMax && commands.isCompleteUpTo(slot(firstUnsent).lastCommand);
-            firstUnsent++)
+        final boolean isOneAtATime = !router.isSharded() && (null == replica || !replica.hasInfo());
+        final long activeCommand = commands.oldestActiveTicket();
+        for (; firstUnsent < window.nextTicket() && (!isOneAtATime || firstUnsent == window.oldestTicket()); firstUnsent++)
         {
-            slot(firstUnsent).request(ReadMode.CURRENT, 0);
+            final Get get = window.find(firstUnsent);
+            if (!trySend(get, activeCommand))
+            {
+                if (get.lastCommand >= activeCommand)
+                {
+                    return;
+                }
+
+                deferredTickets.add(get.ticket);
+            }
         }
+    }
+
+    /** Returns whether the get is now sent, or has timed out and is null. */
+    private boolean trySend(final Get get, final long activeCommand)
+    {
+        if (null != get &&
+            (commands.isCompleteUpTo(get.lastCommand) || (get.lastCommand < activeCommand && !commands.isStalled(get.key))))
+        {
+            get.request(ReadMode.CURRENT, 0);
+            return true;
+        }
+
+        return null == get;
     }
 
     void failAll(final Result result)
     {
-        while (count > 0)
+        while (window.count() > 0)
         {
-            complete(slot(oldest), result, 0);
+            complete(window.oldest(), result, 0);
         }
     }
 
@@ -186,14 +211,9 @@ final class PendingGets
         get.read.cancel();
         get.reader.releasePage();
         get.item = null;
-        get.isPending = false;
-        count--;
-        while (oldest < next && !slot(oldest).isPending)
-        {
-            oldest++;
-        }
-
-        firstUnsent = Math.max(firstUnsent, oldest);
+        get.shard.getCount--;
+        window.remove(get);
+        firstUnsent = Math.max(firstUnsent, window.oldestTicket());
         handler.accept(answer);
     }
 }

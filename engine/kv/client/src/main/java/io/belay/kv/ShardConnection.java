@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 /** A client's replicas, commands and reads for one shard. It reads no clock and never waits. */
 final class ShardConnection implements ReplicaSelector.Listener
 {
+    /** How long a command may wait for a shard before commands for other shards stop waiting for that command. */
+    static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** A watch may wait for hours, so it checks less often than other calls whether its replica is still the right one. */
     private static final long WATCH_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -28,8 +31,17 @@ final class ShardConnection implements ReplicaSelector.Listener
     int watchCount;
     /** The id of the client's {@link Reservation} in this shard, or null. */
     byte[] reservation;
+    /** The number of batches that the {@link CommandRouter} has queued here, and of gets that were submitted for this shard. */
+    int dispatchedCount;
+    int getCount;
+    /** Whether, and when, {@link IdleClocks} has compared this shard's clock with the others. */
+    boolean isClockChecked;
+    long clockCheckedNs;
     private final ShardRouter router;
     private boolean hasLogOpened;
+    /** Whether, and since when, a command has been waiting for the shard to become writable. */
+    private boolean isAwaited;
+    private long awaitedNs;
     private long receivedNs;
 
     ShardConnection(
@@ -70,6 +82,7 @@ final class ShardConnection implements ReplicaSelector.Listener
         }
 
         pendingCommands.doWork(nowNs);
+        isAwaited = isAwaited && !(hasLogOpened && replicas.isFresh(nowNs));
 
         return count;
     }
@@ -99,6 +112,7 @@ final class ShardConnection implements ReplicaSelector.Listener
     {
         final boolean isWritable = replicas.isFresh(nowNs) && log.open();
         hasLogOpened |= isWritable;
+        isAwaited &= !isWritable;
 
         return isWritable && !pendingCommands.isFull();
     }
@@ -109,10 +123,30 @@ final class ShardConnection implements ReplicaSelector.Listener
         final boolean isWritable = isWritable(nowNs);
         if (!isWritable)
         {
+            onAwaited(nowNs);
             replicas.probeIfDue(nowNs);
         }
 
         return isWritable;
+    }
+
+    /** Notes that a command waits for the shard to become writable. */
+    void onAwaited(final long nowNs)
+    {
+        awaitedNs = isAwaited ? awaitedNs : nowNs;
+        isAwaited = true;
+    }
+
+    /** Returns whether a command has waited for {@link #STALL_NS} to be sent to this shard, or for its response. */
+    boolean isStalled(final long nowNs)
+    {
+        return pendingCommands.waitedNs(nowNs) >= STALL_NS || (isAwaited && nowNs - awaitedNs >= STALL_NS);
+    }
+
+    /** Returns whether the shard lacks at most a recent timestamp to be writable, as after any pause between calls. */
+    boolean seemsWritable()
+    {
+        return hasLogOpened && hasOwner() && !pendingCommands.isFull() && log.lastError().isEmpty();
     }
 
     /** Returns whether the shard has ever been {@linkplain #isWritable writable}. From then on it can queue commands. */

@@ -32,6 +32,7 @@ final class ShardRouter
     private final Function<String, ReplicaSelector> selectors;
     private final Function<ReplicaSelector, LogAppender> logs;
     private final long timeoutNs;
+    private final ShardDiscovery discovery = new ShardDiscovery(this);
     private RangeMap<String> routes = RangeMap.of(StoreFormat.FIRST_SHARD);
     private ShardMap map;
     private Inspection mapRequest;
@@ -69,6 +70,18 @@ final class ShardRouter
         }
 
         return shard;
+    }
+
+    /** Returns the shard to which the routes lead a key. */
+    ShardConnection shardOf(final byte[] key)
+    {
+        return shard(routes.value(routes.indexOf(key)));
+    }
+
+    /** Returns the first shard, unless only others have an owner. */
+    ShardConnection anyAvailable()
+    {
+        return isSharded ? shards.stream().filter(ShardConnection::hasOwner).findFirst().orElse(first) : first;
     }
 
     /** Converts a market to the name of its shard in frames and messages. */
@@ -172,9 +185,14 @@ final class ShardRouter
 
     void doWork(final long nowNs)
     {
+        if (null == map)
+        {
+            discovery.doWork(nowNs);
+        }
+
         isSharded |= first.replicas.isSharded();
         final boolean isChanging = first.replicas.isChanging();
-        if (!isSharded && !isChanging && null == map && null == mapRequest)
+        if (!isSharded && !isChanging && null == map && null == mapRequest && 1 == shards.size())
         {
             return;
         }
@@ -197,8 +215,8 @@ final class ShardRouter
                 prepareFor(map.pendingMoves().get(0), nowNs);
             }
         }
-        else if (null == mapRequest &&
-            (null == map || (((isSharded && isShardMissing) || isChanging) && nowNs - mapRequestedNs >= MAP_INTERVAL_NS)))
+        else if (null == mapRequest && (null == map ? isSharded || isChanging :
+            ((isSharded && isShardMissing) || isChanging) && nowNs - mapRequestedNs >= MAP_INTERVAL_NS))
         {
             mapRequestedNs = nowNs;
             mapRequest = new Inspection(first, ReadSubject.MAP, ReadMode.APPLIED);

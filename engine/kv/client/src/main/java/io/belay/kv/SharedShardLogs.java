@@ -11,22 +11,35 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The logs of all shards of a client. They append through one {@link BelayClient}, which is connected on demand. */
+/**
+ * The logs of all shards of a client. They normally append through one {@link BelayClient}, which is connected on demand. Its
+ * window and its resend buffer begin at the oldest append without an outcome, so a stalled market would stop all others. These
+ * then move to a further client.
+ */
 final class SharedShardLogs implements AutoCloseable
 {
+    static final int RESEND_BYTES = 4 << 20;
+
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** An attempt to open a market blocks all shards, so those that seem to have no owner get only a fifth of the time. */
-    private static final int PAUSE_FACTOR = 4;
+    /** How long a log waits for the appends of other logs before it moves. */
+    private static final long MOVE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** An attempt to open a market blocks all shards. After a failure that has taken this long, a probe must succeed first. */
+    private static final long SLOW_FAILURE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Each probe costs the nodes a session and its buffers. */
+    private static final long PROBE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CLIENTS_MAX = 8;
+    private static final int PROBES_MAX = 4;
+    /** At least the window of a client. */
+    private static final int POSITION_COUNT = 1024;
 
     private final Function<ReplicaSelector, BelayClient.Context> contexts;
-    private final Long2ObjectHashMap<Log> byMarketId = new Long2ObjectHashMap<>();
-    private BelayClient client;
-    /** The nodes whose addresses the client was given. */
-    private List<NodeAddresses> nodes = List.of();
+    private final List<Log> logs = new ArrayList<>();
+    private final List<SharedClient> clients = new ArrayList<>();
     private int lengthMax;
 
     /** @param contexts supplies the settings for connecting to the node of one of the given replicas. */
@@ -37,23 +50,88 @@ final class SharedShardLogs implements AutoCloseable
 
     LogAppender logOf(final ReplicaSelector replicas)
     {
-        return new Log(replicas);
+        final Log log = new Log(replicas);
+        logs.add(log);
+
+        return log;
     }
 
-    private void onOutcome(final Outcome outcome)
+    private final class SharedClient
     {
-        final Log log = byMarketId.get(outcome.market().id());
-        log.lastError = ClientLogAppender.report(outcome, log.listener);
+        private final Long2ObjectHashMap<Log> byMarketId = new Long2ObjectHashMap<>();
+        /** The number of bytes that were appended before each recent sequence. */
+        private final long[] positions = new long[POSITION_COUNT];
+        /** The nodes whose addresses the client was given. */
+        private final List<NodeAddresses> nodes;
+        private final BelayClient client;
+        private long position;
+        private long lastSequence;
+
+        SharedClient(final ReplicaSelector replicas)
+        {
+            nodes = replicas.nodes();
+            client = BelayClient.connect(
+                contexts.apply(replicas).resendBufferLength(RESEND_BYTES).outcomeHandler(this::onOutcome));
+            clients.add(this);
+        }
+
+        private void onOutcome(final Outcome outcome)
+        {
+            final Log log = byMarketId.get(outcome.market().id());
+            log.inFlight--;
+            log.progressSequence = outcome.clientSequence();
+            log.lastError = ClientLogAppender.report(outcome, log.listener);
+        }
+
+        void onAppended(final long sequence, final int length)
+        {
+            lastSequence = sequence;
+            positions[(int)sequence & (POSITION_COUNT - 1)] = position;
+            position += length;
+        }
+
+        /** Returns whether the window, or much of the resend buffer, is taken up from a log's oldest append on. */
+        boolean isCongested()
+        {
+            return byMarketId.values().stream().anyMatch((log) -> log.inFlight > 0 &&
+                (lastSequence + 1 - log.progressSequence >= Math.min(POSITION_COUNT, client.windowMax()) ||
+                position - positions[(int)log.progressSequence & (POSITION_COUNT - 1)] >= RESEND_BYTES / 2));
+        }
+
+        void close()
+        {
+            clients.remove(this);
+            client.close();
+            byMarketId.values().forEach(Log::detach);
+            byMarketId.clear();
+        }
+    }
+
+    /** Returns a client that is not congested, or null. */
+    private SharedClient availableClient()
+    {
+        return clients.stream().filter((each) -> !each.isCongested()).findFirst().orElse(null);
     }
 
     private final class Log implements LogAppender
     {
         private final ReplicaSelector replicas;
         private Listener listener = (sequence, txid, w) -> { };
+        /** Both are null unless the log is open. */
+        private SharedClient shared;
         private Market market;
         private String lastError = "";
         private long failedNs = System.nanoTime() - RETRY_NS;
-        private long blockedNs;
+        /** The node of the replica at the time of the last slow failure, or null. */
+        private String failedNode;
+        private MarketProbe probe;
+        private long probeFailedNs = System.nanoTime() - PROBE_PAUSE_NS;
+        private int inFlight;
+        /** At most the sequence of the oldest append in flight. */
+        private long progressSequence;
+        /** Whether, and since when, the client has refused this log's appends although it has none in flight. */
+        private boolean isRefused;
+        private long refusedNs;
 
         Log(final ReplicaSelector replicas)
         {
@@ -63,7 +141,7 @@ final class SharedShardLogs implements AutoCloseable
         @Override
         public boolean open()
         {
-            if (null == market && null != replicas.lastStatus() && System.nanoTime() - failedNs >= pauseNs())
+            if (null == market && null != replicas.lastStatus() && System.nanoTime() - failedNs >= RETRY_NS && mayConnect())
             {
                 connect();
             }
@@ -71,44 +149,77 @@ final class SharedShardLogs implements AutoCloseable
             return null != market;
         }
 
-        private long pauseNs()
+        /** Returns whether {@link #connect} is unlikely to block. */
+        private boolean mayConnect()
         {
-            final boolean isUrgent = !replicas.isSharded() || (null != replicas.selected() && replicas.lastStatus().isOwner());
+            final String node = replicas.lastStatus().node();
+            if (null == probe && (!replicas.isSharded() || logs.stream().noneMatch((log) -> node.equals(log.failedNode))))
+            {
+                return true;
+            }
 
-            return isUrgent ? RETRY_NS : Math.max(RETRY_NS, PAUSE_FACTOR * blockedNs);
+            if (null == probe && System.nanoTime() - probeFailedNs >= PROBE_PAUSE_NS &&
+                logs.stream().filter((log) -> null != log.probe && !log.probe.hasEnded()).count() < PROBES_MAX)
+            {
+                probe = new MarketProbe(contexts.apply(replicas), replicas.lastStatus().market());
+            }
+
+            if (null == probe || !probe.hasEnded())
+            {
+                return false;
+            }
+
+            final String error = probe.error();
+            probe = null;
+            if (null != error)
+            {
+                lastError = error;
+                probeFailedNs = System.nanoTime();
+            }
+
+            return null == error;
         }
 
         private void connect()
         {
             final long startNs = System.nanoTime();
+            SharedClient target = null;
             try
             {
-                if (!nodes.containsAll(replicas.nodes()))
+                // The market may be on a node that was added later.
+                List.copyOf(clients).stream().filter((each) -> !each.nodes.containsAll(replicas.nodes()))
+                    .forEach(SharedClient::close);
+                target = availableClient();
+                if (null == target)
                 {
-                    close(); // The market may be on a node that was added later.
+                    target = clients.size() < CLIENTS_MAX ? new SharedClient(replicas) : clients.get(0);
                 }
 
-                if (null == client)
-                {
-                    nodes = replicas.nodes();
-                    client = BelayClient.connect(contexts.apply(replicas).outcomeHandler(SharedShardLogs.this::onOutcome));
-                }
-
-                market = client.market(replicas.lastStatus().market());
-                byMarketId.put(market.id(), this);
-                lengthMax = client.frameLengthMax();
+                market = target.client.market(replicas.lastStatus().market());
+                shared = target;
+                shared.byMarketId.put(market.id(), this);
+                lengthMax = shared.client.frameLengthMax();
                 lastError = "";
+                failedNode = null;
             }
             catch (final RuntimeException ex)
             {
                 lastError = String.valueOf(ex.getMessage());
                 failedNs = System.nanoTime();
-                blockedNs = failedNs - startNs;
-                if (null != client && (byMarketId.isEmpty() || !client.isUsable()))
+                failedNode = failedNs - startNs >= SLOW_FAILURE_NS ? replicas.lastStatus().node() : null;
+                if (null != target && (target.byMarketId.isEmpty() || !target.client.isUsable()))
                 {
-                    close(); // The next attempt may name another node.
+                    target.close(); // The next attempt may name another node.
                 }
             }
+        }
+
+        private void detach()
+        {
+            shared = null;
+            market = null;
+            inFlight = 0;
+            isRefused = false;
         }
 
         @Override
@@ -116,7 +227,25 @@ final class SharedShardLogs implements AutoCloseable
         {
             try
             {
-                return open() ? market.append(buffer, 0, length) : Market.TRY_LATER;
+                if (!open())
+                {
+                    return Market.TRY_LATER;
+                }
+
+                final long sequence = market.append(buffer, 0, length);
+                if (Market.TRY_LATER != sequence)
+                {
+                    shared.onAppended(sequence, length);
+                    progressSequence = 0 == inFlight ? sequence : progressSequence;
+                    inFlight++;
+                    isRefused = false;
+                }
+                else if (0 == inFlight)
+                {
+                    leaveIfCongested();
+                }
+
+                return sequence;
             }
             catch (final BelayException | IllegalArgumentException ex)
             {
@@ -125,16 +254,34 @@ final class SharedShardLogs implements AutoCloseable
             }
         }
 
+        /** A log moves only while it has nothing in flight, because the sequences of different clients overlap. */
+        private void leaveIfCongested()
+        {
+            final long nowNs = System.nanoTime();
+            refusedNs = isRefused ? refusedNs : nowNs;
+            isRefused = true;
+            if (nowNs - refusedNs >= MOVE_AFTER_NS)
+            {
+                refusedNs = nowNs;
+                if (shared.isCongested() && (clients.size() < CLIENTS_MAX || null != availableClient()))
+                {
+                    shared.byMarketId.remove(market.id());
+                    detach();
+                }
+            }
+        }
+
         @Override
         public void poll(final Listener newListener)
         {
             listener = newListener;
-            if (null != market)
+            final SharedClient polled = shared;
+            if (null != polled)
             {
-                client.poll();
-                if (!client.isUsable())
+                polled.client.poll();
+                if (!polled.client.isUsable())
                 {
-                    close();
+                    polled.close();
                 }
             }
         }
@@ -142,7 +289,7 @@ final class SharedShardLogs implements AutoCloseable
         @Override
         public int lengthMax()
         {
-            lengthMax = null == market ? lengthMax : client.frameLengthMax();
+            lengthMax = null == market ? lengthMax : shared.client.frameLengthMax();
 
             return lengthMax;
         }
@@ -154,13 +301,10 @@ final class SharedShardLogs implements AutoCloseable
         }
     }
 
-    /** Closes the connection. The logs may be opened again afterwards. */
     @Override
     public void close()
     {
-        CloseHelper.close(client);
-        client = null;
-        byMarketId.values().forEach((log) -> log.market = null);
-        byMarketId.clear();
+        CloseHelper.closeAll(logs.stream().map((log) -> log.probe).toList());
+        List.copyOf(clients).forEach(SharedClient::close);
     }
 }

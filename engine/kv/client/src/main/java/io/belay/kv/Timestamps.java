@@ -68,4 +68,9 @@ public final class Timestamps
     {
         return instant(timestamp).toString();
     }
+
+    static long millis(final long timestamp)
+    {
+        return timestamp >>> COUNTER_BITS;
+    }
 }

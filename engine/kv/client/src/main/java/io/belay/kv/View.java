@@ -170,6 +170,13 @@ public final class View extends Reads
     /** Fetches a page and returns its timestamp. The page is valid while the caller holds the lock. */
     private long fetchPage(final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly)
     {
+        return fetchPage(kind, from, to, count, isKeysOnly, ReadMode.APPLIED == mode && Purpose.GENERAL == purpose);
+    }
+
+    private long fetchPage(
+        final ReadKind kind, final byte[] from, final byte[] to, final long count, final boolean isKeysOnly,
+        final boolean checksClock)
+    {
         renewIfDue(pin);
         renewIfDue(scanPin);
         // A request for the timestamp alone names no keys, so the reads that follow it may be in any shard.
@@ -196,6 +203,12 @@ public final class View extends Reads
         if (connection.awaitRead())
         {
             timestamp = pageReader.open(timestamp);
+            if (checksClock && connection.router.isSharded() &&
+                IdleClocks.raiseIfBehind(connection, timestamp, read.isWholeRange() ? null : Range.of(from, to)))
+            {
+                return fetchPage(kind, from, to, count, isKeysOnly, false);
+            }
+
             mode = ReadMode.AT;
             noteDependency(ReadKind.GET == kind ? pageReader.firstTimestamp(timestamp) : timestamp);
 

@@ -117,11 +117,11 @@ class PendingGetsTest
 
         alpha.respond(alpha.requests.get(1), KvCode.DONE);
         store.run(0);
-        assertTrue(gets.isFull());
+        assertTrue(gets.isFull(new byte[1]));
 
         alpha.respond(alpha.requests.get(0), "old", 3);
         store.run(0);
-        assertFalse(gets.isFull());
+        assertFalse(gets.isFull(new byte[1]));
 
         get("reused");
         alpha.respond(alpha.requests.get(0), "old", 3);
