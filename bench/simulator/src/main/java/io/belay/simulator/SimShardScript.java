@@ -79,6 +79,7 @@ final class SimShardScript
         run(other, (client) -> client.read(Query.ALL));
         writeAheadInTheSecondShard();
         run(other, (client) -> client.transact(List.of(Query.get("a0"), Query.get("d0")), List.of()));
+        run(writer, (client) -> client.readApplied(List.of(Query.get("a0")))); // The next read compares no clocks.
         writeAheadInTheSecondShard();
         run(writer, (client) -> client.readApplied(List.of(Query.get("a0"))));
         writeAheadInTheSecondShard();
@@ -277,11 +278,20 @@ final class SimShardScript
             () -> "a scan is as old as the idle shard"));
         world.pass(2_000 * MS);
         put(writer, "c0");
-        run(other, (client) ->
+        world.pass(500 * MS);
+        run(store.addClient(beta), (client) ->
         {
             final View view = client.client().applied();
             Property.SEEN.check(null != view.get("b0") && null != view.get("c0"), () -> "a view is as old as the idle shard");
         });
+        world.pass(2_000 * MS);
+        put(writer, "d0");
+        world.pass(500 * MS);
+        world.nodes().forEach(world::kill);
+        final MutableBoolean isServed = new MutableBoolean();
+        run(other, (client) -> isServed.set(4 == client.client().applied().scan(Range.all()).size()));
+        Property.SETTLED.check(isServed.get(), () -> "a possibly stale scan needs an owner");
+        world.nodes().forEach(SimNode::start);
     }
 
     void dieAfterTheRelease()

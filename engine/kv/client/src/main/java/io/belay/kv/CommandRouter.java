@@ -442,9 +442,9 @@ final class CommandRouter
             return false;
         }
 
-        running.add(held.remove());
         submission.transaction = new CrossShardTransaction(router, submission.batch, submission.start,
             new CrossShardTransaction.Attempts(submission.sinceNs, timeoutNs, transactionSequence, random));
+        running.add(held.remove());
 
         return true;
     }

@@ -2,6 +2,8 @@ package io.belay.kv;
 
 import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.ReadKind;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +17,7 @@ final class IdleClocks
     /** How old a clock may be for a read that spans shards, and for any other, whose own keys are recent anyway. */
     private static final long SPANNING_AGE_MS_MAX = 100;
     private static final long AGE_MS_MAX = 1_000;
-    /** Limits the waits for statuses and for the append. After that, the view keeps its older timestamp. */
+    /** Limits the waits for statuses and for each append. After that, the view keeps its older timestamp. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     /** How long a shard is left alone after its clock could not be raised. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
@@ -50,14 +52,14 @@ final class IdleClocks
         shard.isClockChecked = true;
         shard.clockCheckedNs = nowNs;
 
-        // A shard without an owner could not reach the new timestamp, and must stay readable.
         final long highest = shards.stream().mapToLong((each) -> each.replicas.highestTimestamp()).max().orElse(0);
-        if (highest <= timestamp || !shards.stream().allMatch((each) -> null == each.replicas.selected() || each.hasOwner()))
+        if (highest <= timestamp)
         {
             return false;
         }
 
-        if (!raise(connection, shard, highest))
+        // A shard without an owner could not reach the new timestamp, and must stay readable.
+        if (!haveOwners(connection, shards) || !raise(connection, shard, highest))
         {
             shard.clockCheckedNs = connection.nanoTime() + PAUSE_NS;
         }
@@ -69,6 +71,21 @@ final class IdleClocks
     {
         return (shard.hasOwner() && !shard.replicas.selected().isStatusPending()) ||
             shard.replicas.connections().stream().noneMatch((replica) -> replica.isStatusExpected(nowNs, TIMEOUT_NS));
+    }
+
+    /** Only a linearizable read shows whether a standby's shard has an owner. Shards without any replica do not matter. */
+    private static boolean haveOwners(final Connection connection, final List<ShardConnection> shards)
+    {
+        final List<Inspection> reads = shards.stream().filter((shard) -> null != shard.replicas.selected() && !shard.hasOwner())
+            .map((shard) -> new Inspection(shard, ReadSubject.RANGES, ReadMode.CURRENT)).toList();
+        try
+        {
+            return connection.await((nowNs) -> reads.stream().allMatch(Inspection::isDone), TIMEOUT_NS);
+        }
+        finally
+        {
+            reads.forEach(Inspection::cancel);
+        }
     }
 
     private static boolean raise(final Connection connection, final ShardConnection shard, final long timestamp)

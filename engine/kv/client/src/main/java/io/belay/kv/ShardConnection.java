@@ -146,7 +146,7 @@ final class ShardConnection implements ReplicaSelector.Listener
     /** Returns whether the shard lacks at most a recent timestamp to be writable, as after any pause between calls. */
     boolean seemsWritable()
     {
-        return hasLogOpened && hasOwner() && !pendingCommands.isFull() && log.lastError().isEmpty();
+        return hasLogOpened && null != replicas.selected() && !pendingCommands.isFull() && log.lastError().isEmpty();
     }
 
     /** Returns whether the shard has ever been {@linkplain #isWritable writable}. From then on it can queue commands. */
