@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps possibly stale views recent. A view takes the clock of the shard that it reads first, and that clock stands still while
+ * Keeps possibly stale views recent. A view takes the clock of the shard that it reads first, and that clock stops while
  * the shard is idle. This class raises it if other shards have moved on. The caller holds the connection's lock.
  */
 final class IdleClocks

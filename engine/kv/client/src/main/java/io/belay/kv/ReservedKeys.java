@@ -35,7 +35,7 @@ final class ReservedKeys
 
     boolean overlaps(final Batch batch)
     {
-        return (!keys.isEmpty() || NO_RANGES != ranges) && batch.anyKey(overlaps);
+        return (!keys.isEmpty() || ranges.values().contains(true)) && batch.anyKey(overlaps);
     }
 
     boolean contains(final byte[] key)
