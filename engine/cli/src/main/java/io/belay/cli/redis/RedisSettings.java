@@ -220,7 +220,7 @@ final class RedisSettings
             .tls(keys.certificateFile(), keys.keyFile())
             .trustedNetwork(keys.isNetworkTrusted())
             .allowFlush(keys.isFlushAllowed())
-            .orderPerMarket(RedisKeys.PipelineOrder.MARKET == keys.pipelineOrder())
+            .orderPerMarket(keys.isOrderPerMarket())
             .connectionsMax(keys.connectionsMax())
             .memoryBytes(memoryBytes)
             .timeout(keys.timeout())

@@ -31,7 +31,7 @@ import io.belay.wire.MarketId;
  * @param connectionsMax   the limit of connections.
  * @param memoryBytes      the limit of the memory for requests and replies.
  * @param timeout          how long a command waits for a store or a market.
- * @param pipelineOrder    which commands of a connection take effect in order.
+ * @param isOrderPerMarket whether only a connection's commands for the same market or shard take effect in order.
  */
 public record RedisKeys(
     InetSocketAddress listen,
@@ -48,7 +48,7 @@ public record RedisKeys(
     int connectionsMax,
     long memoryBytes,
     Duration timeout,
-    PipelineOrder pipelineOrder)
+    boolean isOrderPerMarket)
 {
     public static final String PREFIX = "belay.redis.";
     public static final String LISTEN = PREFIX + "listen";
@@ -71,13 +71,34 @@ public record RedisKeys(
     private static final long MEMORY_MIN = 16L << 20;
 
     /** Which commands of a connection take effect in the order in which they were sent. */
-    public enum PipelineOrder
+    private enum PipelineOrder
     {
         /** All of them. */
         CONNECTION,
 
         /** Those for the same market or shard. */
         MARKET
+    }
+
+    /** Creates settings that keep the order of all commands of a connection. */
+    public RedisKeys(
+        final InetSocketAddress listen,
+        final boolean isStoreEnabled,
+        final String store,
+        final Set<String> readMarkets,
+        final Set<String> writeMarkets,
+        final String servers,
+        final Path passwordFile,
+        final Path certificateFile,
+        final Path keyFile,
+        final boolean isNetworkTrusted,
+        final boolean isFlushAllowed,
+        final int connectionsMax,
+        final long memoryBytes,
+        final Duration timeout)
+    {
+        this(listen, isStoreEnabled, store, readMarkets, writeMarkets, servers, passwordFile, certificateFile, keyFile,
+            isNetworkTrusted, isFlushAllowed, connectionsMax, memoryBytes, timeout, false);
     }
 
     /** Reads and validates the settings, without opening any file or connection that they name. */
@@ -99,7 +120,7 @@ public record RedisKeys(
             settings.count(CONNECTIONS, "16384", 1, 1_000_000),
             settings.sizeBytes(MEMORY, "256m", MEMORY_MIN, Long.MAX_VALUE),
             Duration.ofNanos(settings.durationNs(TIMEOUT, "30s", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.HOURS.toNanos(1))),
-            settings.choice(PIPELINE_ORDER, PipelineOrder.class, PipelineOrder.CONNECTION));
+            PipelineOrder.MARKET == settings.choice(PIPELINE_ORDER, PipelineOrder.class, PipelineOrder.CONNECTION));
         if (settings.has(TLS_CERTIFICATE) != settings.has(TLS_KEY))
         {
             final String given = settings.has(TLS_KEY) ? TLS_KEY : TLS_CERTIFICATE;
