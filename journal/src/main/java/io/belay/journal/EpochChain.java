@@ -363,7 +363,7 @@ public final class EpochChain
             }
         }
 
-        return first >= 0;
+        return first >= 0 && 0 != journalId; // 0 also stands for an epoch without a holder.
     }
 
     /**
@@ -414,7 +414,7 @@ public final class EpochChain
             return Alone.OWNER;
         }
 
-        if (0 != standby && mayGoAlone(standby))
+        if (mayGoAlone(standby))
         {
             return Alone.STANDBY;
         }

@@ -379,6 +379,9 @@ final class PlantedFaults
                 "market.termStateMachine.begin(Term.release(oldNodeId, newNodeId), nowNs, \"releasing the standby\");",
                 "market.termStateMachine.begin(Term.degraded(market.term.claim(), newNodeId), nowNs, \"releasing the " +
                 "standby\");")),
+        fault("assign-while-opening", "R1: an unknown journal holds no permit", Scenario.ASSIGNED_WHILE_OPENING, 1,
+            edit("EpochChain", "first >= 0 && 0 != journalId;", "first >= 0;"),
+            edit("StandbyAssignment", "0 == market.quorum.local().journalId", "null == market.quorum.local()")),
         fault("reuse-a-txid", "S1: a committed txid is never reused", Mix.CHANGES, 3,
             edit("MarketLog",
                 "prepareNext(hlc, history.lastTxid() + 1), term",

@@ -62,6 +62,8 @@ enum Scenario
     HANDED_OVER_IN_FLIGHT(SimScript::handOverInFlight),
     /** R20: a new standby is assigned while the old one, which has the degraded-mode permit, is unreachable. */
     ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack),
+    /** R1: a standby is assigned at a deposed owner that has just restarted, and does not yet know its journal's id. */
+    ASSIGNED_WHILE_OPENING(Mix.SPARES, SimScript::assignWhileOpening),
     /** ALIVE: the standby's disk is replaced while the owner cannot read a frame that precedes a snapshot. */
     DAMAGED_FRAME_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.ALPHA)),
     /** ALIVE: the same with the roles exchanged. */

@@ -325,6 +325,21 @@ final class SimScript
         Property.ALIVE.check(appends.get(0).isDurable(), appends.get(0)::toString);
     }
 
+    void assignWhileOpening()
+    {
+        world.kill(alpha);
+        promote(beta, false);
+        append(beta, 3);
+        world.kill(beta);
+        endSources();
+        alpha.start();
+        alpha.pauseJournal(2 * SimNode.HEARTBEAT_NS);
+        addReadyClient(alpha).command(Command.ASSIGN, market, world.node(SimWorld.GAMMA), false);
+        settle();
+        append(alpha, 3);
+        beta.start();
+    }
+
     void assignBehindItsBack()
     {
         final SimNode gamma = world.node(SimWorld.GAMMA);

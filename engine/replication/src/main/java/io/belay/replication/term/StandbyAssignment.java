@@ -96,6 +96,11 @@ final class StandbyAssignment implements OwnerChange
                 "and which may have been acknowledged there; accept their loss (--accept-loss), or leave that journal unchanged";
         }
 
+        if (0 == market.quorum.local().journalId)
+        {
+            return "this node is still opening the market in its journal; try again";
+        }
+
         if (OwnerState.LIVE == market.state() || holdsPermit(market))
         {
             return null;
