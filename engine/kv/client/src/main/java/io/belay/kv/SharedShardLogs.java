@@ -28,12 +28,12 @@ final class SharedShardLogs implements AutoCloseable
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** How long a log waits for the appends of other logs before it moves. */
     private static final long MOVE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** An attempt to open a market blocks all shards. After a failure that has taken this long, a probe must succeed first. */
+    /** An attempt to open a market blocks all shards. After a failure that has taken this long, a thread makes the next ones. */
     private static final long SLOW_FAILURE_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Each probe costs the nodes a session and its buffers. */
-    private static final long PROBE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Each such attempt costs the nodes a session and its buffers. */
+    private static final long OPENER_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int CLIENTS_MAX = 8;
-    private static final int PROBES_MAX = 4;
+    private static final int OPENERS_MAX = 4;
     /** At least the window of a client. */
     private static final int POSITION_COUNT = 1024;
 
@@ -63,16 +63,28 @@ final class SharedShardLogs implements AutoCloseable
         private final long[] positions = new long[POSITION_COUNT];
         /** The nodes whose addresses the client was given. */
         private final List<NodeAddresses> nodes;
-        private final BelayClient client;
+        private final BelayClient.Context context;
+        private BelayClient client;
         private long position;
         private long lastSequence;
 
         SharedClient(final ReplicaSelector replicas)
         {
             nodes = replicas.nodes();
-            client = BelayClient.connect(
-                contexts.apply(replicas).resendBufferLength(RESEND_BYTES).outcomeHandler(this::onOutcome));
+            context = contexts.apply(replicas).resendBufferLength(RESEND_BYTES).outcomeHandler(this::onOutcome);
+        }
+
+        SharedClient connect()
+        {
+            return use(BelayClient.connect(context));
+        }
+
+        SharedClient use(final BelayClient connected)
+        {
+            client = connected;
             clients.add(this);
+
+            return this;
         }
 
         private void onOutcome(final Outcome outcome)
@@ -124,8 +136,10 @@ final class SharedShardLogs implements AutoCloseable
         private long failedNs = System.nanoTime() - RETRY_NS;
         /** The node of the replica at the time of the last slow failure, or null. */
         private String failedNode;
-        private MarketProbe probe;
-        private long probeFailedNs = System.nanoTime() - PROBE_PAUSE_NS;
+        /** The attempt in the background, or null, and the client that it connects. */
+        private MarketOpener opener;
+        private SharedClient opening;
+        private long openerFailedNs = System.nanoTime() - OPENER_PAUSE_NS;
         private int inFlight;
         /** At most the sequence of the oldest append in flight. */
         private long progressSequence;
@@ -141,58 +155,73 @@ final class SharedShardLogs implements AutoCloseable
         @Override
         public boolean open()
         {
-            if (null == market && null != replicas.lastStatus() && System.nanoTime() - failedNs >= RETRY_NS && mayConnect())
+            if (null == market && null != replicas.lastStatus() && System.nanoTime() - failedNs >= RETRY_NS)
             {
-                connect();
+                if (null == opener && !isLikelyToBlock())
+                {
+                    connect(null);
+                }
+                else if (null == opener)
+                {
+                    startOpener();
+                }
+                else if (opener.hasEnded())
+                {
+                    endOpener();
+                }
             }
 
             return null != market;
         }
 
-        /** Returns whether {@link #connect} is unlikely to block. */
-        private boolean mayConnect()
+        private boolean isLikelyToBlock()
         {
-            final String node = replicas.lastStatus().node();
-            if (null == probe && (!replicas.isSharded() || logs.stream().noneMatch((log) -> node.equals(log.failedNode))))
-            {
-                return true;
-            }
-
-            if (null == probe && System.nanoTime() - probeFailedNs >= PROBE_PAUSE_NS &&
-                logs.stream().filter((log) -> null != log.probe && !log.probe.hasEnded()).count() < PROBES_MAX)
-            {
-                probe = new MarketProbe(contexts.apply(replicas), replicas.lastStatus().market());
-            }
-
-            if (null == probe || !probe.hasEnded())
-            {
-                return false;
-            }
-
-            final String error = probe.error();
-            probe = null;
-            if (null != error)
-            {
-                lastError = error;
-                probeFailedNs = System.nanoTime();
-            }
-
-            return null == error;
+            return replicas.isSharded() && logs.stream().anyMatch((log) -> replicas.lastStatus().node().equals(log.failedNode));
         }
 
-        private void connect()
+        private void startOpener()
+        {
+            if (System.nanoTime() - openerFailedNs >= OPENER_PAUSE_NS &&
+                logs.stream().filter((log) -> null != log.opener && !log.opener.hasEnded()).count() < OPENERS_MAX)
+            {
+                opening = new SharedClient(replicas);
+                opener = new MarketOpener(opening.context, replicas.lastStatus().market());
+            }
+        }
+
+        /** Keeps the new client unless an existing one should do, because connecting again could take too long again. */
+        private void endOpener()
+        {
+            try (MarketOpener ended = opener)
+            {
+                opener = null;
+                if (null != ended.error())
+                {
+                    lastError = ended.error();
+                    openerFailedNs = System.nanoTime();
+                }
+                else
+                {
+                    final boolean isNeeded = clients.size() < CLIENTS_MAX && (null != failedNode || null == availableClient());
+                    connect(isNeeded ? opening.use(ended.takeClient()) : null);
+                }
+            }
+        }
+
+        /** @param connected the client to use, or null for any. */
+        private void connect(final SharedClient connected)
         {
             final long startNs = System.nanoTime();
-            SharedClient target = null;
+            SharedClient target = connected;
             try
             {
                 // The market may be on a node that was added later.
-                List.copyOf(clients).stream().filter((each) -> !each.nodes.containsAll(replicas.nodes()))
+                List.copyOf(clients).stream().filter((each) -> each != connected && !each.nodes.containsAll(replicas.nodes()))
                     .forEach(SharedClient::close);
-                target = availableClient();
+                target = null != target ? target : availableClient();
                 if (null == target)
                 {
-                    target = clients.size() < CLIENTS_MAX ? new SharedClient(replicas) : clients.get(0);
+                    target = clients.size() < CLIENTS_MAX ? new SharedClient(replicas).connect() : clients.get(0);
                 }
 
                 market = target.client.market(replicas.lastStatus().market());
@@ -304,7 +333,7 @@ final class SharedShardLogs implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(logs.stream().map((log) -> log.probe).toList());
+        CloseHelper.closeAll(logs.stream().map((log) -> log.opener).toList());
         List.copyOf(clients).forEach(SharedClient::close);
     }
 }
