@@ -120,10 +120,12 @@ class KvHistoryTest
         }
         catch (final Exception | AssertionError ex)
         {
-            final List<String> lines = new ArrayList<>(List.of(round, ex.toString(), workload.describeClients()));
+            final String state = workload.describeClients() + store.describeMarkets();
+            final List<String> lines = new ArrayList<>(List.of(round, ex.toString(), state));
             workload.histories().forEach((history) -> lines.add(history.describe()));
             Files.write(directory.resolve("histories.txt"), lines);
-            throw new AssertionError(round + ": " + ex.getMessage() + "; the histories and logs are in " + directory, ex);
+            throw new AssertionError(
+                round + ": " + ex.getMessage() + "\n" + state + "The histories and logs are in " + directory, ex);
         }
 
         System.out.printf(Locale.ROOT, "%s: %d ms; so far %d histories, %d operations, %d unknown outcomes%n", round,

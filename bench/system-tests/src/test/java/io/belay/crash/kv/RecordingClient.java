@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.belay.kv.Answer;
 import io.belay.kv.Batch;
@@ -36,9 +38,9 @@ final class RecordingClient implements AutoCloseable
         List.of(ClientProcess.MARKER, COUNTER, "c", ClientProcess.FIXED_MARKER, "b", "a");
     private static final int PIPELINE_LENGTH = 3;
     /** The failures that promise that nothing was written. Apart from UNKNOWN, any other failure ends the test. */
-    private static final Set<Result> WITHOUT_EFFECT = Set.of(Result.NO_OWNER, Result.NO_STORE, Result.CONFLICT);
+    private static final Set<Result> WITHOUT_EFFECT = Set.of(Result.NO_OWNER, Result.NO_STORE, Result.CONFLICT, Result.LOCKED);
     /** The further such failures across shards. COMPACTED is the result of a read in a range that has left and returned. */
-    private static final Set<Result> WITHOUT_EFFECT_ACROSS_SHARDS = Set.of(Result.LOCKED, Result.ABORTED, Result.COMPACTED);
+    private static final Set<Result> WITHOUT_EFFECT_ACROSS_SHARDS = Set.of(Result.ABORTED, Result.COMPACTED);
 
     /** The number of successful calls that only read. */
     final AtomicLong readCount = new AtomicLong();
@@ -59,6 +61,7 @@ final class RecordingClient implements AutoCloseable
     private final Map<Long, Response> responses = new HashMap<>();
     private long valueCount;
     private volatile String lastFailure = "none";
+    private volatile Thread caller;
 
     /** A write, or a get if the batch is null, and the steps that an answer to it implies. */
     private record Request(String key, Batch batch, Function<Answer, List<Step>> steps)
@@ -101,6 +104,7 @@ final class RecordingClient implements AutoCloseable
 
     void callAtRandom(final History history)
     {
+        caller = Thread.currentThread();
         switch (random.nextInt(history.isDistributed() ? 16 : 12))
         {
             case 0, 1 -> read(history, anyKey());
@@ -124,6 +128,7 @@ final class RecordingClient implements AutoCloseable
 
     private void read(final History history, final Supplier<Step> read)
     {
+        caller = Thread.currentThread();
         final long startNs = System.nanoTime();
         try
         {
@@ -464,11 +469,18 @@ final class RecordingClient implements AutoCloseable
         return history.key(key).getBytes(UTF_8);
     }
 
+    private String describeCall()
+    {
+        return Stream.of(null == caller ? new StackTraceElement[0] : caller.getStackTrace())
+            .filter((frame) -> frame.getClassName().matches("io.belay.(kv|client).*") && !frame.getMethodName().contains("$"))
+            .map((frame) -> frame.getFileName() + ":" + frame.getLineNumber()).collect(Collectors.joining(" "));
+    }
+
     @Override
     public String toString()
     {
         return name + ": " + readCount + " reads, " + writeCount + " writes, " + unknownCount + " unknown outcomes, " +
-            failureCount + " failures; the last failure: " + lastFailure;
+            failureCount + " failures; the last failure: " + lastFailure + "; now in " + describeCall();
     }
 
     @Override

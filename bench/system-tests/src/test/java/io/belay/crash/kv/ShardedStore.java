@@ -6,12 +6,14 @@ import static io.belay.fixture.Cluster.BETA;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Ownership;
 import io.belay.fixture.Services;
 import io.belay.fixture.UdpRelay;
 import io.belay.kv.BelayStore;
+import io.belay.node.NodeStatus;
 import io.belay.node.config.ClusterConfig;
 
 /**
@@ -86,6 +88,14 @@ final class ShardedStore
         {
             services.market(SECOND).handOver();
         }
+    }
+
+    /** Returns a line for each market at each node. */
+    String describeMarkets()
+    {
+        return NODES.stream().flatMap((node) -> NodeStatus.read(services.filesOf(node)).markets().stream().map((market) ->
+            node + ": market " + market.name() + ", owner " + market.owner() + ", epoch " + market.epoch() + ", W=" +
+            market.w() + (market.isWell() ? ", healthy\n" : ", not healthy\n"))).collect(Collectors.joining());
     }
 
     /** Waits until all markets are healthy, and returns the roles in the first shard. */
