@@ -152,6 +152,8 @@ enum Scenario
     SHARD_MOVE_AFTER_A_LATER_SHARDS_FAILOVER(Mix.SHARDS_SPARES, (script) -> script.shards().moveToALaterShardThatHasFailedOver()),
     /** SETTLED and ORDERED: pipelined requests follow a batch that waits for a stalled shard. */
     SHARD_STALLS(Mix.SHARDS, (script) -> script.shards().passAStalledShard()),
+    /** ORDERED: a batch waits in its client for almost half a second, and then as long for a lock. */
+    SHARD_BATCH_QUEUES(Mix.SHARDS, (script) -> script.shards().queueBehindShortLocks()),
     /** SETTLED: a client polls less often than a lock lasts. */
     SHARD_CLIENT_POLLS_RARELY(Mix.SHARDS, (script) -> script.shards().pollRarely()),
     /** SEEN: possibly stale reads begin at a shard that is idle. */

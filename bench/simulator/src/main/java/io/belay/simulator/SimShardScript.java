@@ -252,6 +252,26 @@ final class SimShardScript
         });
     }
 
+    void queueBehindShortLocks()
+    {
+        final SimShardClient third = store.addClient(null);
+        put(third, "a1", "d1");
+        put(other, "a1", "d1");
+        other.add((client) -> client.commit(puts("a1", "d0"), null));
+        awaitTrap(SimFrameKind.COMMIT, Mishap.STALLS, 750 * MS);
+        third.add((client) -> client.commit(puts("b1", "d1"), null));
+        awaitTrap(SimFrameKind.COMMIT, Mishap.STALLS, 380 * MS);
+        run(writer, (client) ->
+        {
+            client.submit(puts("b1", "d1"));
+            client.submit(puts("b0", "d0"));
+            client.submit(puts("a0"));
+            client.awaitResponses();
+            Property.ORDERED.check(client.client().get("a0").timestamp() > client.client().get("b0").timestamp(),
+                () -> "a put has overtaken a batch, although no shard has stalled");
+        });
+    }
+
     void pollRarely()
     {
         world.pass(1_000 * MS);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.fixture.SharedCluster;
 import io.belay.fixture.Stores;
+import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
@@ -171,5 +172,40 @@ class KvFairnessTest
         });
 
         assertEquals("41", store.get("count").text());
+        transactBesideAWriterThatNeverRests(range);
+    }
+
+    /** The writer stops only for the third attempt, so the runner must not keep trying to reserve the range. */
+    private void transactBesideAWriterThatNeverRests(final Range range)
+    {
+        attempts.set(0);
+        final CompletableFuture<Void> writer = CompletableFuture.runAsync(() ->
+        {
+            while (attempts.get() < 3)
+            {
+                if (other.inFlight() >= 64 || BelayStore.TRY_LATER == other.submit(new Batch().put("large/new", "")))
+                {
+                    other.await(1_000_000);
+                }
+            }
+        }, (task) -> new Thread(task).start());
+        try
+        {
+            store.transaction((transaction) ->
+            {
+                transaction.put("second-count", "" + transaction.scan(range).size());
+                if (attempts.incrementAndGet() < 3)
+                {
+                    store.put("large/new", "");
+                }
+            });
+        }
+        finally
+        {
+            attempts.set(3);
+            writer.join();
+        }
+
+        assertEquals("41", store.get("second-count").text());
     }
 }

@@ -36,6 +36,8 @@ final class CrossShardTransaction
     private int retryCount;
     private long retryNs;
     private Answer lastRejection;
+    /** Since when all attempts have met locks, if the last one has. */
+    private long lockedSinceNs;
 
     /** @param lastSequence the last sequence that the client has used for such a transaction. */
     record Attempts(long sinceNs, long timeoutNs, MutableLong lastSequence, SplittableRandom random)
@@ -116,8 +118,12 @@ final class CrossShardTransaction
             isStalled |= secondaries.get(i).shard.isStalled(nowNs);
         }
 
-        return isStalled || (null != lastRejection && Result.LOCKED == lastRejection.result() &&
-            nowNs - attempts.sinceNs >= ShardConnection.STALL_NS);
+        return isStalled || (hasMetLock() && nowNs - lockedSinceNs >= ShardConnection.STALL_NS);
+    }
+
+    private boolean hasMetLock()
+    {
+        return null != lastRejection && Result.LOCKED == lastRejection.result();
     }
 
     private void divide()
@@ -290,6 +296,7 @@ final class CrossShardTransaction
             return rejection;
         }
 
+        lockedSinceNs = hasMetLock() ? lockedSinceNs : nowNs;
         lastRejection = rejection;
         retryNs = nowNs + attempts.random.nextLong(BACKOFF_NS_MIN << Math.min(retryCount++, DOUBLINGS_MAX));
         phase = Phase.CONNECTING;

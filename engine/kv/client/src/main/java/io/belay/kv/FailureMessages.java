@@ -70,8 +70,9 @@ final class FailureMessages
     {
         return "nothing was done" + within(context.timeoutNs) + ", because " + (null == lock ?
             "a range is being moved, or its shard has too many unfinished transactions: check 'belay kv shards' and " +
-            "'belay kv locks'" : lock + ". A lock is released within seconds once its primary is available: check " +
-            "'belay kv status'");
+            "'belay kv locks'" : lock.primary().equals(lock.shard()) ? lock + ". It has reserved its keys after repeated " +
+            "conflicts, for about a second at most: try again, or allow more time" :
+            lock + ". A lock is released within seconds once its primary is available: check 'belay kv status'");
     }
 
     static String explainUnroutable(final byte[] key)

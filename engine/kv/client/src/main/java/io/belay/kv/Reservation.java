@@ -22,6 +22,7 @@ final class Reservation
     private static final long PREPARATION_NS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long BACKOFF_NS_MIN = 200_000;
     private static final int DOUBLINGS_MAX = 5;
+    private static final int CONFLICTS_MAX = 8;
 
     private final Connection connection;
     private final Random random;
@@ -34,7 +35,8 @@ final class Reservation
     }
 
     /**
-     * Locks as many of the keys as possible, and waits for the locks of others until a deadline.
+     * Locks as many of the keys as possible, and waits for the locks of others until a deadline, but for no longer
+     * than its own locks would last.
      *
      * @return whether the caller must call {@link #end}.
      */
@@ -48,11 +50,14 @@ final class Reservation
             }
 
             // The client's earlier commands would meet the locks, and the commit must follow those commands.
-            connection.await((nowNs) -> 0 == connection.inFlight(), PREPARATION_NS_MAX);
+            final CommandRouter commands = connection.cycle.commands;
+            connection.await((nowNs) -> commands.oldestActiveTicket() > commands.lastTicket(), PREPARATION_NS_MAX);
+            final long startNs = connection.nanoTime();
+            final long endNs = startNs + Math.min(DURATION_NS_MAX, deadlineNs - startNs);
             boolean isReserved = false;
             try
             {
-                isReserved = (connection.router.isSharded() || hasNoReleasedClient()) && lockAll(keys, deadlineNs);
+                isReserved = (connection.router.isSharded() || hasNoReleasedClient()) && lockAll(keys, endNs);
             }
             finally
             {
@@ -92,6 +97,11 @@ final class Reservation
         try
         {
             final BatchParts parts = new BatchParts(keys.toExclusiveLocks(), connection.router.routes());
+            if (parts.parts.keySet().stream().anyMatch((name) -> connection.router.shard(name).isStalled(connection.nanoTime())))
+            {
+                return false; // The keys in the other shards would be locked in vain.
+            }
+
             parts.parts.forEach((name, part) -> connection.await(
                 (nowNs) -> !connection.router.shard(name).lockPause.holdsBack(part.batch(), nowNs), PREPARATION_NS_MAX));
             for (final Map.Entry<String, BatchParts.Part> part : new TreeMap<>(parts.parts).entrySet())
@@ -116,9 +126,11 @@ final class Reservation
         }
 
         Batch batch = exclusive;
-        for (int attempt = 0; connection.nanoTime() - deadlineNs < 0; attempt++)
+        int conflictCount = 0;
+        for (int attempt = 0; conflictCount < CONFLICTS_MAX && connection.nanoTime() - deadlineNs < 0; attempt++)
         {
             final Answer answer = prepare(shard, batch);
+            conflictCount += Result.CONFLICT == answer.result() ? 1 : 0;
             if (Result.TOO_LARGE == answer.result() && exclusive == batch)
             {
                 // Exclusive locks are limited like deletes. Shared ones are not, but need the keys to rest for one append.
