@@ -23,7 +23,6 @@ import org.agrona.ErrorHandler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -275,7 +274,7 @@ public final class BelayStore extends Reads implements AutoCloseable
                 case EXPIRE -> singleWrite.clear().expire(key, ttl);
                 default -> singleWrite.clear().delete(key);
             };
-            final Answer answer = requireDone(connection.awaitResponse(connection.submit(batch, 0)));
+            final Answer answer = connection.requireDone(connection.awaitResponse(connection.submit(batch, 0)));
 
             return OpKind.PUT == kind ? answer.timestamp() : answer.count();
         }
@@ -313,7 +312,9 @@ public final class BelayStore extends Reads implements AutoCloseable
         connection.lock.acquire();
         try
         {
-            return requireDone(connection.awaitResponse(connection.submit(singleWrite.clear().add(key, addend), 0))).sum();
+            final long ticket = connection.submit(singleWrite.clear().add(key, addend), 0);
+
+            return connection.requireDone(connection.awaitResponse(ticket)).sum();
         }
         finally
         {
@@ -380,35 +381,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public long deletePrefix(final byte[] prefix, final byte[] exclusion)
     {
-        final Answer response = send(new Batch().deletePrefix(prefix, exclusion));
-
-        return Result.TOO_LARGE != response.result() ? requireDone(response).count() :
-            Range.prefixWithout(prefix, exclusion).stream().mapToLong(this::deleteInPieces).sum();
-    }
-
-    private long deleteInPieces(final Range range)
-    {
-        long count = 0;
-        byte[] from = range.from;
-        byte[] to = range.to;
-        while (true)
-        {
-            final Answer piece = send(new Batch().deleteRange(from, to));
-            if (Result.TOO_LARGE == piece.result())
-            {
-                to = piece.key();
-                continue;
-            }
-
-            count += requireDone(piece).count();
-            if (Arrays.equals(to, range.to))
-            {
-                return count;
-            }
-
-            from = to;
-            to = range.to;
-        }
+        return new PrefixDeletion(connection).run(prefix, exclusion);
     }
 
     /**
@@ -741,43 +714,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      */
     public Answer compact(final long timestamp)
     {
-        long limit = Long.MAX_VALUE;
-        long count = 0;
-        for (final ShardConnection shard : connection.withLock(this::currentShards))
-        {
-            final Answer answer = compact(shard, timestamp);
-            limit = Math.min(limit, answer.timestamp());
-            count += answer.count();
-        }
-
-        return new Answer().reset(0, Result.DONE, limit, count);
-    }
-
-    private List<ShardConnection> currentShards()
-    {
-        if (connection.router.isSharded())
-        {
-            ShardQueries.currentTimestamp(connection, Range.all(), false);
-        }
-
-        return ShardQueries.shardsSince(connection, Range.all(), Long.MAX_VALUE);
-    }
-
-    private Answer compact(final ShardConnection shard, final long timestamp)
-    {
-        long limit = timestamp;
-        long count = 0;
-        Answer step;
-        do
-        {
-            final long requestedLimit = limit;
-            step = requireDone(connection.call(shard, (commands) -> commands.addCompaction(requestedLimit)));
-            limit = step.timestamp();
-            count += step.count();
-        }
-        while (step.count() > 0);
-
-        return new Answer().reset(0, Result.DONE, limit, count);
+        return new StoreCompaction(connection).run(timestamp);
     }
 
     /**
@@ -886,7 +823,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     {
         return connection.withLock(() ->
         {
-            final Answer answer = requireDone(StoreUpgrade.run(connection, format, nodesWithoutReplica));
+            final Answer answer = connection.requireDone(StoreUpgrade.run(connection, format, nodesWithoutReplica));
             connection.first.replicas.onFormat(format);
 
             return answer;
@@ -900,17 +837,9 @@ public final class BelayStore extends Reads implements AutoCloseable
 
     private Answer requireDoneOrUnmet(final Answer answer)
     {
-        return Result.CONFLICT == answer.result() || Result.OUT_OF_BOUNDS == answer.result() ? answer : requireDone(answer);
-    }
+        final boolean isUnmet = Result.CONFLICT == answer.result() || Result.OUT_OF_BOUNDS == answer.result();
 
-    private Answer requireDone(final Answer answer)
-    {
-        if (!answer.isDone())
-        {
-            throw connection.toException(answer);
-        }
-
-        return answer;
+        return isUnmet ? answer : connection.requireDone(answer);
     }
 
     /**

@@ -691,6 +691,17 @@ final class Connection implements AutoCloseable
         return commands.count() + cycle.pendingGets.count();
     }
 
+    /** Returns a response whose result is DONE, and throws for any other. */
+    Answer requireDone(final Answer answer)
+    {
+        if (!answer.isDone())
+        {
+            throw toException(answer);
+        }
+
+        return answer;
+    }
+
     /** Creates the exception for a response whose result is not DONE. */
     StoreException toException(final Answer answer)
     {
