@@ -30,8 +30,8 @@ import io.belay.kv.BelayStore;
 record FastMovePart(AlternatingRunner turns, int keys, int movedKeys, Baseline baseline) implements Part<KvFixture>
 {
     static final String NAME = "fast-move";
+    static final String ETHERNET_DATAGRAMS = "belay.wal.mtu=1408";
 
-    private static final String ETHERNET_DATAGRAMS = "belay.wal.mtu=1408";
     /** Much shorter than a move, so that little of the last load falls after it. */
     private static final long LOAD_NS = 100_000_000;
     private static final long BEFORE_NS = 500_000_000;

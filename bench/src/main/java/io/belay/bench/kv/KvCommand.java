@@ -55,6 +55,8 @@ import picocli.CommandLine.Option;
         "sampler: p50 of a linearizable get, compared with a store that does not sample its keys for the heat map.",
         "routing: heap of a client and its CPU time per get, compared with a store that has a sixteenth of the shards. " +
             "Runs with one node.",
+        "baseline: p50 of puts, gets and transactions without contention, and puts per second, compared with --baseline. Both " +
+            "use datagrams of 1,408 bytes on the loopback interface.",
         "The parts from import on run only if --only names them. With --quick, so do add, watch and failover.",
         "etcd must be on the PATH (apt install etcd-server). It runs on the loopback interface, and its client is jetcd over " +
             "gRPC."})
@@ -64,7 +66,7 @@ public final class KvCommand extends PartsBenchmark
     private static final int ROWS_MIN = 1000;
     private static final int ROWS_MAX = 1_000_000_000;
     private static final List<String> LONG_PARTS = List.of(ImportPart.NAME, SteadyPart.NAME, ShardsPart.NAME, CrossPart.NAME,
-        MovePart.NAME, FastMovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME);
+        MovePart.NAME, FastMovePart.NAME, PairsPart.NAME, SamplerPart.NAME, RoutingPart.NAME, BaselinePart.NAME);
     /** Each part starts its own processes, so a quick run has no time for all of them. */
     private static final List<String> OMITTED_WHEN_QUICK = List.of("add", "watch", "failover");
 
@@ -123,7 +125,8 @@ public final class KvCommand extends PartsBenchmark
     private int movedKeys;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "fast-move: the build to compare with. In a git clone, scripts/baseline builds the last release.")
+        description = "fast-move and baseline: the build to compare with. In a git clone, scripts/baseline builds the last " +
+            "release.")
     private Path baseline;
 
     @QuickDefault("32")
@@ -164,13 +167,14 @@ public final class KvCommand extends PartsBenchmark
                 KvGoals.ROUTING_FACTOR + " to " + StoreFormat.SHARDS_MAX);
         }
 
-        if (isNamed(FastMovePart.NAME) == (null == baseline))
+        if ((isNamed(FastMovePart.NAME) || isNamed(BaselinePart.NAME)) == (null == baseline))
         {
-            throw new LoadException("--only fast-move and --baseline need each other: give both or neither");
+            throw new LoadException("--baseline and --only fast-move or baseline need each other: give both or neither");
         }
 
         final AlternatingRunner turns =
             new AlternatingRunner(warmup.ns(), settle.ns(), duration.ns(), found.isQuick() ? 0 : KvFixture.COMMIT_WAIT_NS);
+        final Baseline other = null == baseline ? null : Baseline.in(baseline);
         final List<Part<KvFixture>> parts = List.of(
             new PutPart(turns, keys),
             new GetPart(turns, keys),
@@ -187,10 +191,11 @@ public final class KvCommand extends PartsBenchmark
             new ShardsPart(turns, keys),
             new CrossPart(turns, keys),
             new MovePart(turns, keys, movedKeys, turn.ns()),
-            new FastMovePart(turns, keys, movedKeys, null == baseline ? null : Baseline.in(baseline)),
+            new FastMovePart(turns, keys, movedKeys, other),
             new PairsPart(turns, keys),
             new SamplerPart(turns, keys),
-            new RoutingPart(turns, shards));
+            new RoutingPart(turns, shards),
+            new BaselinePart(turns, keys, other));
 
         return measureParts(found, parts, KvFixture::new);
     }

@@ -2,6 +2,7 @@ package io.belay.bench.result;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import static io.belay.bench.result.Bounds.atLeast;
 import static io.belay.bench.result.Bounds.atMost;
@@ -16,6 +17,8 @@ public final class KvGoals
     public static final String BELAY = ".belay";
     /** Suffix for the equivalent operation without the store. */
     public static final String FLOOR = ".floor";
+    /** Suffix for the build in {@code --baseline}. */
+    public static final String OTHER_BUILD = ".baseline";
     /** Suffix for etcd, followed by the number of members. */
     public static final String ETCD = ".etcd-";
     /** Suffix for the store with more versions, shards or nodes, or the file with more rows. */
@@ -71,6 +74,34 @@ public final class KvGoals
     /** The heap of a client and its CPU time per get, followed by {@link #LARGE} or {@link #SMALL}. */
     public static final String ROUTING_HEAP = "routing.heap";
     public static final String ROUTING_CPU = "routing.cpu";
+
+    /** The calls that are compared with another build. All but the last block. */
+    public enum Call
+    {
+        PUT("put, p50"),
+        GET("linearizable get, p50"),
+        TRANSACTION("transaction with one get and two puts, p50"),
+        READING_TRANSACTION("transaction with two gets, p50"),
+        SUBMIT("puts/s, 64 in flight");
+
+        private final String label;
+
+        Call(final String label)
+        {
+            this.label = label;
+        }
+
+        public String label()
+        {
+            return label;
+        }
+
+        /** Returns the name of the metric, without the suffix for the build. */
+        public String metric()
+        {
+            return "baseline." + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
     private KvGoals()
     {
@@ -175,6 +206,13 @@ public final class KvGoals
         return List.of(
             results.ratio("put" + against, atMost(1.15, 1), SHARDS_PUT + LARGE, SHARDS_PUT + SMALL),
             results.ratio("linearizable get" + against, atMost(1.15, 1), SHARDS_GET + LARGE, SHARDS_GET + SMALL));
+    }
+
+    public static List<Goal> baseline(final Results results)
+    {
+        return Stream.of(Call.values()).map((call) -> results.ratio(call.label() + ", against the baseline",
+            Call.SUBMIT == call ? atLeast(1, 1.5) : atMost(1, 0.67), call.metric() + BELAY, call.metric() + OTHER_BUILD))
+            .toList();
     }
 
     public static List<Goal> cross(final Results results)

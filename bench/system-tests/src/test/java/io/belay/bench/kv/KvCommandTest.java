@@ -55,7 +55,8 @@ class KvCommandTest
     void shouldRefuseWrongOptionsBeforeAnythingIsStarted()
     {
         for (final String options : List.of("--only gets", "--rounds 0", "--keys 1", "--versions 999", "--duration 0s",
-            "--turn 0s", "--rows 999", "--steady-duration 0s", "--move-keys 0", "--shards 24", "--shards 272"))
+            "--turn 0s", "--rows 999", "--steady-duration 0s", "--move-keys 0", "--shards 24", "--shards 272",
+            "--only baseline", "--only put --baseline ../target/belay"))
         {
             assertEquals(2, bench(options), output::toString);
         }
@@ -117,6 +118,14 @@ class KvCommandTest
     void shouldMeasureFailoversWithAndWithoutLeases() throws IOException
     {
         assertMeasured(measure("failover"), "failover.leases-on", "failover.leases-off");
+    }
+
+    @Test
+    @WholeBenchmark
+    void shouldCompareTwoBuilds() throws IOException
+    {
+        assertMeasured(measure("baseline --baseline ../target/belay"),
+            "baseline.put.belay", "baseline.get.baseline", "baseline.reading-transaction.belay", "baseline.submit.baseline");
     }
 
     @Test
