@@ -118,6 +118,8 @@ enum Scenario
     SHARD_TRANSACTIONS_BESIDE_WRITERS(Mix.SHARDS, (script) -> script.fairness().transactBesideWriters()),
     /** FAIR: the same for read-only transactions. */
     SHARD_READS_BESIDE_WRITERS(Mix.SHARDS, (script) -> script.fairness().readBesideWriters()),
+    /** FAIR: eight clients read and write the same key, some with further keys, and in opposite orders. */
+    SHARD_TRANSACTIONS_ON_ONE_KEY(Mix.SHARDS, (script) -> script.fairness().transactBesideTransactions()),
     /** FAIR: a client dies while it has reserved a key that others read and write. */
     SHARD_DEATH_WITH_A_RESERVATION(Mix.SHARDS, (script) -> script.fairness().dieWithAReservation()),
     /** SNAPSHOT: a get, a view and a watch meet the lock of a transaction that has committed. */

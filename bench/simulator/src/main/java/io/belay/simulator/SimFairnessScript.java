@@ -24,6 +24,8 @@ final class SimFairnessScript
     private static final int SLOWDOWN_MAX = 10;
     /** The third attempt has a reservation. Rarely a writer gets between its release and the commit. */
     private static final int ATTEMPTS_MAX = 5;
+    /** Other reservations get there more often. */
+    private static final int CROWDED_ATTEMPTS_MAX = 10;
 
     private final SimWorld world;
     private final SimShardedStore store;
@@ -63,6 +65,31 @@ final class SimFairnessScript
         requireAttempts(ATTEMPTS_MAX, List.of(Query.get("d0")), puts("d0"));
         requireAttempts(ATTEMPTS_MAX, List.of(Query.scan("c", "e")), puts("e0"));
         requireAttempts(ATTEMPTS_MAX, List.of(Query.get("a0"), Query.scan("c", "e")), puts("b0", "e0"));
+        stopRivals();
+    }
+
+    void transactBesideTransactions()
+    {
+        final List<Runnable> checks = new ArrayList<>();
+        for (final List<String> keys : List.of(List.of("d0"), List.of("a0", "d0"), List.of("d0", "a0"), List.of("d0", "e0")))
+        {
+            final MutableLong commits = new MutableLong();
+            addRivals(2, (rival) ->
+            {
+                final int count = rival.transact(keys.stream().map(Query::get).toList(), puts(keys.toArray(String[]::new)));
+                Property.FAIR.check(count <= CROWDED_ATTEMPTS_MAX, () -> "a transaction on " + keys + " ran " + count + " times");
+                commits.increment();
+            });
+            checks.add(() ->
+            {
+                final long wanted = commits.get() + 10;
+                store.await("the transactions on " + keys + " make no progress", () -> commits.get() >= wanted);
+            });
+        }
+
+        checks.forEach(Runnable::run);
+        final long writeNs = run((same) -> same.commit(puts("d0"), null));
+        Property.FAIR.check(writeNs < 500 * MS, () -> "a put has waited " + writeNs / MS + " ms for the transactions");
         stopRivals();
     }
 
