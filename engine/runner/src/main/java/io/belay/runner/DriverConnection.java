@@ -6,6 +6,7 @@ import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServiceStreams;
@@ -71,7 +72,8 @@ final class DriverConnection implements AutoCloseable
         streams = aeron.ofThread(sleeper);
 
         // All replicas on this machine receive the same hellos. One that is blocked must not hold up the others.
-        localHellos = streams.inbound(Channels.ipc() + "?tether=false", helloStreamId(market), SourceListener.NONE);
+        localHellos = Connector.limitToShortRequests(
+            streams.inbound(Channels.ipc() + "?tether=false", helloStreamId(market), SourceListener.NONE));
         remoteHellos = null == address ? null : ServiceStreams.listen(streams, address, helloStreamId(market));
     }
 

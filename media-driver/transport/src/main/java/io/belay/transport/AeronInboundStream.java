@@ -1,15 +1,16 @@
 package io.belay.transport;
 
 import static io.aeron.logbuffer.FrameDescriptor.UNFRAGMENTED;
+import static java.lang.System.Logger.Level.WARNING;
 
 import java.util.concurrent.locks.LockSupport;
 
 import io.aeron.Aeron;
-import io.aeron.ControlledFragmentAssembler;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.internal.SenderNames;
 import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
@@ -36,7 +37,7 @@ final class AeronInboundStream implements InboundStream
     private final Aeron aeron;
     /** By the correlation id of the image, which is never reused. */
     private final Long2ObjectHashMap<String> senderNames = new Long2ObjectHashMap<>();
-    private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this::onMessage);
+    private final MessageAssembler assembler = new MessageAssembler(this::onMessage, this::onDiscarded, System::nanoTime);
     private final ControlledFragmentHandler fragments = this::onFragment;
 
     /**
@@ -63,7 +64,7 @@ final class AeronInboundStream implements InboundStream
     AeronInboundStream(final Aeron aeron, final SourceListener listener, final Sleeper sleeper)
     {
         spies = new SpySubscriptions(aeron, this::onImageAvailable, this::onImageUnavailable);
-        events = new SourceEvents(listener, spies);
+        events = new SourceEvents(listener, spies, assembler);
         this.sleeper = sleeper;
         this.aeron = aeron;
     }
@@ -72,6 +73,12 @@ final class AeronInboundStream implements InboundStream
     void subscription(final Subscription value)
     {
         subscription = value;
+    }
+
+    /** See {@link MessageAssembler#limit}. */
+    void limit(final int messageLengthMax)
+    {
+        assembler.limit(messageLengthMax);
     }
 
     /** Returns the bound address and port. Waits for the counter that holds them, which may appear after the stream is open. */
@@ -122,12 +129,12 @@ final class AeronInboundStream implements InboundStream
     {
         if (subscription.isClosed())
         {
-            events.deliverAll(assembler);
+            events.deliverAll();
             events.endAll();
             return 0;
         }
 
-        events.deliverAll(assembler);
+        events.deliverAll();
         handler = messageHandler;
         remaining = countLimit;
         isDeclined = false;
@@ -213,7 +220,7 @@ final class AeronInboundStream implements InboundStream
             SourceEvents.KnownImage known = events.find(image);
             if (null == known)
             {
-                events.deliverAll(assembler);
+                events.deliverAll();
                 known = events.find(image);
                 if (null == known)
                 {
@@ -222,16 +229,15 @@ final class AeronInboundStream implements InboundStream
                 }
             }
             sourceId = events.onFragment(known);
+            if (UNFRAGMENTED != (header.flags() & UNFRAGMENTED))
+            {
+                return assembler.onFragment(known.assembly, buffer, offset, length, header);
+            }
         }
         catch (final RuntimeException | Error ex)
         {
             failure = ex;
             return ControlledFragmentHandler.Action.ABORT;
-        }
-
-        if (UNFRAGMENTED != (header.flags() & UNFRAGMENTED))
-        {
-            return assembler.onFragment(buffer, offset, length, header);
         }
 
         if (length > messageCopy.capacity())
@@ -273,6 +279,18 @@ final class AeronInboundStream implements InboundStream
         }
 
         return ControlledFragmentHandler.Action.ABORT;
+    }
+
+    /** Ends the source, because its messages must have no gaps. A server then closes its sessions. */
+    private void onDiscarded(final MessageAssembler.Assembly assembly, final String reason)
+    {
+        final SourceEvents.KnownImage sender = events.endSourceOf(assembly);
+        if (!sender.hasWarned)
+        {
+            sender.hasWarned = true;
+            Loggers.of(AeronInboundStream.class).log(WARNING, "the client at " + sender.image.sourceIdentity() + " " + reason +
+                ". The message on stream " + subscription.streamId() + " was discarded: check that client and its network");
+        }
     }
 
     private void throwFailure()

@@ -16,6 +16,7 @@ public final class Connector
     /** A running media driver or server responds within this time. */
     public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final int LONG_REQUEST_BYTES = 2 << 20;
     private static final int SHORT_TERM_BYTES = 64 << 10;
 
     private Connector()
@@ -55,6 +56,34 @@ public final class Connector
         final Streams streams, final int replyStreamId, final SourceListener listener, final Supplier<OutboundStream> requests)
     {
         return open(streams.inbound(Channels.ipc(), replyStreamId, listener), true, requests);
+    }
+
+    /**
+     * Bounds the memory of a server's stream of requests, none of which is longer than 32 KiB. A longer message is discarded, and
+     * its source is reported as unavailable.
+     *
+     * @param requests a stream that has not been polled yet.
+     * @return the same stream.
+     */
+    public static InboundStream limitToShortRequests(final InboundStream requests)
+    {
+        return limit(requests, MessageAssembler.OWN_BYTES_MAX);
+    }
+
+    /** Like {@link #limitToShortRequests}, for requests of up to 2 MiB. */
+    public static InboundStream limitToLongRequests(final InboundStream requests)
+    {
+        return limit(requests, LONG_REQUEST_BYTES);
+    }
+
+    private static InboundStream limit(final InboundStream requests, final int lengthMax)
+    {
+        if (requests instanceof AeronInboundStream stream)
+        {
+            stream.limit(lengthMax);
+        }
+
+        return requests;
     }
 
     private static ServerConnection open(

@@ -75,7 +75,7 @@ public final class ServiceStreams
     public static InboundStream listen(final Streams streams, final String address, final int requestStreamId)
     {
         return CachingNameResolver.openWithRetries(
-            () -> streams.inbound(Channels.udp(address), requestStreamId, SourceListener.NONE));
+            () -> Connector.limitToShortRequests(streams.inbound(Channels.udp(address), requestStreamId, SourceListener.NONE)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.belay.transport;
 
-import io.aeron.ControlledFragmentAssembler;
+import java.util.stream.Stream;
+
 import io.aeron.Image;
 import io.belay.transport.internal.SessionIds;
 import org.agrona.collections.ArrayUtil;
@@ -17,6 +18,7 @@ final class SourceEvents
     private final ManyToOneConcurrentLinkedQueue<Event> queue = new ManyToOneConcurrentLinkedQueue<>();
     private final SourceListener listener;
     private final SpySubscriptions spies;
+    private final MessageAssembler assembler;
     private Event undelivered;
     private KnownImage[] known = new KnownImage[0];
     private int sourceCount;
@@ -28,7 +30,9 @@ final class SourceEvents
     /** An image, and the source that it belongs to. */
     static final class KnownImage
     {
-        private final Image image;
+        final Image image;
+        final MessageAssembler.Assembly assembly = new MessageAssembler.Assembly();
+        boolean hasWarned;
         private final PublicationLifetime lifetime;
         private Source source;
         private boolean hasDelivered;
@@ -58,10 +62,11 @@ final class SourceEvents
         }
     }
 
-    SourceEvents(final SourceListener listener, final SpySubscriptions spies)
+    SourceEvents(final SourceListener listener, final SpySubscriptions spies, final MessageAssembler assembler)
     {
         this.listener = listener;
         this.spies = spies;
+        this.assembler = assembler;
     }
 
     /** Queues an event. Called on the conductor thread. */
@@ -132,7 +137,7 @@ final class SourceEvents
     }
 
     /** Delivers the queued events. If the listener throws, that event is delivered again by the next call. */
-    void deliverAll(final ControlledFragmentAssembler assembler)
+    void deliverAll()
     {
         while (null != undelivered || null != (undelivered = queue.poll()))
         {
@@ -145,7 +150,6 @@ final class SourceEvents
             else if (null != found)
             {
                 remove(found, !found.isReplaced());
-                assembler.freeSessionBuffer(image.sessionId());
             }
             undelivered = null;
         }
@@ -183,18 +187,36 @@ final class SourceEvents
 
     private void remove(final KnownImage image, final boolean endsSource)
     {
-        if (endsSource && image.source.isReported)
+        if (endsSource)
         {
-            listener.onSourceUnavailable(image.source.id);
-            image.source.isReported = false;
-            sourceCount--;
+            end(image.source);
         }
+        assembler.release(image.assembly);
         known = ArrayUtil.remove(known, image);
         for (final KnownImage other : known)
         {
             other.hasSuccessor &= !endsSource || other.source != image.source;
         }
         spies.onUnavailable(image.image);
+    }
+
+    private void end(final Source source)
+    {
+        if (source.isReported)
+        {
+            listener.onSourceUnavailable(source.id);
+            source.isReported = false;
+            sourceCount--;
+        }
+    }
+
+    /** Reports the source of an incomplete message as unavailable until its next fragment, and returns the message's image. */
+    KnownImage endSourceOf(final MessageAssembler.Assembly assembly)
+    {
+        final KnownImage image = Stream.of(known).filter((each) -> each.assembly == assembly).findAny().orElseThrow();
+        end(image.source);
+
+        return image;
     }
 
     /** Reports all sources as unavailable, because the subscription is closed or the driver is lost. */

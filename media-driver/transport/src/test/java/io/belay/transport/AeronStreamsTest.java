@@ -62,6 +62,22 @@ class AeronStreamsTest
     }
 
     @Test
+    void shouldEndTheSourceOfARequestThatIsTooLongAndServeOthers()
+    {
+        final InboundStream in = Connector.limitToShortRequests(streams.inbound(Channels.ipc(), 1, recorder));
+        final OutboundStream faulty = streams.outbound(Channels.ipc(1 << 20, MTU_BYTES), 1);
+        final OutboundStream other = streams.outbound(IPC, 1);
+        Await.until("room", () -> faulty.offer(new UnsafeBuffer(new byte[100_000]), 0, 100_000));
+        Await.until("room", () -> faulty.offer(message, 0, 7000));
+        Await.until("room", () -> other.offer(message, 0, 8000));
+        Await.until("both messages", () -> in.poll(recorder, 10) >= 0 && recorder.messages.size() >= 2);
+
+        assertEquals(List.of("0:7000", "0:8000"), recorder.messages.stream().sorted().toList());
+        assertEquals(List.of("-" + faulty.sourceId()), recorder.all.stream().filter((event) -> event.startsWith("-")).toList());
+        assertTrue(recorder.all.indexOf("-" + faulty.sourceId()) < recorder.all.indexOf("0:7000"), recorder.all::toString);
+    }
+
+    @Test
     void shouldCarryBulkDataOverIpc()
     {
         final InboundStream in = streams.inbound(Channels.ipc(), 1, SourceListener.NONE);

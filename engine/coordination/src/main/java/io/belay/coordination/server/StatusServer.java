@@ -12,6 +12,7 @@ import io.belay.sbe.group.StatePartEncoder;
 import io.belay.sbe.group.StateRequestDecoder;
 import io.belay.sbe.group.StateSecretsEncoder;
 import io.belay.transport.AcceptedSecrets;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -104,7 +105,7 @@ public final class StatusServer implements AutoCloseable
         final NanoClock clock)
     {
         this.name = name;
-        this.requests = requests;
+        this.requests = Connector.limitToShortRequests(requests);
         this.secrets = secrets;
         this.source = source;
         this.clock = clock;

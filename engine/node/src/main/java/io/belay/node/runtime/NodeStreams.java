@@ -19,6 +19,7 @@ import io.belay.replication.ReplicationStreams;
 import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.HostAddress;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
@@ -345,7 +346,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     @Override
     public InboundStream appends(final SourceListener listener)
     {
-        return clientStreams.inbound(ipc(), appendStreamId(), listener);
+        return Connector.limitToLongRequests(clientStreams.inbound(ipc(), appendStreamId(), listener));
     }
 
     /**
@@ -372,8 +373,8 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     @Override
     public InboundStream remoteAppends(final SourceListener listener)
     {
-        remoteAppends = config.self().clients().isEmpty() ? null :
-            listen(config.self().forClients(), clientStreams, RemoteNode.REQUEST_STREAM_ID, listener);
+        remoteAppends = config.self().clients().isEmpty() ? null : Connector.limitToLongRequests(
+            listen(config.self().forClients(), clientStreams, RemoteNode.REQUEST_STREAM_ID, listener));
 
         return remoteAppends;
     }
