@@ -12,6 +12,7 @@ final class GatewayConnection extends ServerSession
     /** Stands for the last message of a gateway that has not asked for its messages. */
     static final long NO_MESSAGES = -1;
 
+    private static final long INACTIVE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Everything is sent again if the gateway has received nothing for this long, as when its stream was replaced. */
     private static final long RESEND_NS = TimeUnit.MILLISECONDS.toNanos(150);
 
@@ -25,7 +26,12 @@ final class GatewayConnection extends ServerSession
     boolean hasSentSessionHello;
     boolean isStatusPending;
     boolean isClosed;
+    /** The number of accepted queries whose answers have not been sent. */
     int queryCount;
+    /** The queries that are due but wait behind {@link #unsentAnswer}. */
+    final RecordQueue dueQueries = new RecordQueue();
+    /** The answer that has met back pressure, if there is one. */
+    final RecordQueue unsentAnswer = new RecordQueue();
     /** The number of the last query that was accepted, or 0 if that was discarded. */
     long lastQuery;
     long answered;
@@ -51,6 +57,12 @@ final class GatewayConnection extends ServerSession
         gatewayInstance = instance;
         this.sourceId = sourceId;
         this.isLocal = isLocal;
+    }
+
+    /** Returns whether the gateway has polled recently. If not, nothing is sent to it until its next hello. */
+    boolean isActive(final long nowNs)
+    {
+        return nowNs - lastReceivedNs() < INACTIVE_NS;
     }
 
     boolean isFrom(final int source, final boolean isLocalSource)

@@ -14,12 +14,17 @@ import io.belay.transport.RetryTimer;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.ArrayListUtil;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 
 /**
  * Answers queries once the replica has applied everything that was committed when they arrived. The node's read lease tells
- * what that is. Without a lease, the replica appends a read barrier, which all waiting queries share. Not thread-safe.
+ * what that is. Without a lease, the replica appends a read barrier, which all waiting queries share.
+ * <p>
+ * A gateway that does not read delays no other. The server keeps one answer for it, and runs its further queries only when that
+ * has been sent. Not thread-safe.
  */
 final class QueryServer
 {
@@ -35,6 +40,8 @@ final class QueryServer
     /** RunnerQuery messages, and the connection of each. */
     private final RecordQueue queries = new RecordQueue();
     private final ArrayDeque<GatewayConnection> connections = new ArrayDeque<>();
+    /** The connections that have an unsent answer. */
+    private final ArrayList<GatewayConnection> backPressured = new ArrayList<>();
     private final RetryTimer barrierRetry = new RetryTimer();
     private final Command payload = new Command();
     private final Answer answer = new Answer();
@@ -49,6 +56,7 @@ final class QueryServer
     /** The last query that may be answered once the replica has reached {@link #leasedPosition}. */
     private long leased;
     private long leasedPosition;
+    private boolean isBackPressured;
 
     QueryServer(
         final ReplicatedState state,
@@ -84,9 +92,10 @@ final class QueryServer
         }
     }
 
+    /** Returns whether no query is waiting, apart from those of gateways that have stopped. */
     boolean isEmpty()
     {
-        return connections.isEmpty();
+        return connections.isEmpty() && !isBackPressured;
     }
 
     /** Returns the number of queries that it has handled. A replica that is not the primary discards them. */
@@ -101,24 +110,30 @@ final class QueryServer
             release(nowNs);
         }
 
+        final int resumedCount = resume(isPrimary, nowNs);
         int count = 0;
         for (; queries.first() <= released && (count < ANSWERS_PER_CYCLE || !isPrimary); count++)
         {
             final GatewayConnection connection = connections.remove();
-            connection.queryCount--;
-            if (isPrimary && !connection.isClosed)
+            if (!isPrimary || connection.isClosed)
             {
-                respond(connection);
-            }
-            else
-            {
+                connection.queryCount--;
                 connection.lastQuery = 0;
+            }
+            else if (connection.unsentAnswer.size() > 0)
+            {
+                connection.dueQueries.add(queries.buffer(), queries.offset(queries.first()), queries.length(queries.first()));
+            }
+            else if (!respond(connection, queries))
+            {
+                backPressured.add(connection);
+                isBackPressured = true;
             }
 
             queries.removeUpTo(queries.first());
         }
 
-        return count;
+        return resumedCount + count;
     }
 
     private void release(final long nowNs)
@@ -145,10 +160,75 @@ final class QueryServer
         }
     }
 
-    private void respond(final GatewayConnection connection)
+    /** Runs a query, and sends the answer or keeps it. Returns false under back pressure. */
+    private boolean respond(final GatewayConnection connection, final RecordQueue source)
     {
-        query.wrapAndApplyHeader(queries.buffer(), queries.offset(queries.first()), header).wrapBytes(payload.view());
+        query.wrapAndApplyHeader(source.buffer(), source.offset(source.first()), header).wrapBytes(payload.view());
         answerEncoder.wrapAndApplyHeader(out, 0, headerEncoder).number(query.number()).txid(state.txid);
-        connection.replies().offer(out, 0, answer.compute(machine, payload, answerEncoder));
+        final int length = answer.compute(machine, payload, answerEncoder);
+        if (!connection.replies().offer(out, 0, length))
+        {
+            connection.unsentAnswer.add(out, 0, length);
+            return false;
+        }
+
+        connection.queryCount--;
+
+        return true;
+    }
+
+    /** Continues with the connections that were back pressured, and returns the number of queries that it has handled. */
+    private int resume(final boolean isPrimary, final long nowNs)
+    {
+        int count = 0;
+        isBackPressured = false;
+        for (int i = backPressured.size() - 1; i >= 0; i--)
+        {
+            final GatewayConnection connection = backPressured.get(i);
+            if (!isPrimary || connection.isClosed)
+            {
+                discardBacklog(connection);
+            }
+            else if (connection.isActive(nowNs))
+            {
+                count += count < ANSWERS_PER_CYCLE ? sendBacklog(connection) : 0;
+                isBackPressured |= connection.unsentAnswer.size() > 0;
+            }
+
+            if (0 == connection.unsentAnswer.size())
+            {
+                ArrayListUtil.fastUnorderedRemove(backPressured, i);
+            }
+        }
+
+        return count;
+    }
+
+    private int sendBacklog(final GatewayConnection connection)
+    {
+        final RecordQueue unsent = connection.unsentAnswer;
+        if (!connection.replies().offer(unsent.buffer(), unsent.offset(unsent.first()), unsent.length(unsent.first())))
+        {
+            return 0;
+        }
+
+        unsent.removeUpTo(unsent.first());
+        connection.queryCount--;
+        int count = 1;
+        for (boolean isSent = true; isSent && connection.dueQueries.size() > 0; count++)
+        {
+            isSent = respond(connection, connection.dueQueries);
+            connection.dueQueries.removeUpTo(connection.dueQueries.first());
+        }
+
+        return count;
+    }
+
+    private static void discardBacklog(final GatewayConnection connection)
+    {
+        connection.queryCount -= connection.unsentAnswer.size() + connection.dueQueries.size();
+        connection.lastQuery = 0;
+        connection.unsentAnswer.removeUpTo(Long.MAX_VALUE);
+        connection.dueQueries.removeUpTo(Long.MAX_VALUE);
     }
 }
