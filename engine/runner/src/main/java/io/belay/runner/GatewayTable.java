@@ -32,6 +32,10 @@ final class GatewayTable
     static final int BACKLOG_BYTES_MAX = 8 << 20;
     static final int TOTAL_BACKLOG_BYTES_MAX = 64 << 20;
     static final int BACKLOG_BYTES_MIN = 128 << 10;
+    /** The replies that an anonymous gateway keeps in any case. One with a name keeps {@link #REPLY_BYTES_MAX}. */
+    static final int ANONYMOUS_REPLY_BYTES = 64 << 10;
+    /** The limit for the replies of all gateways beyond those that each keeps in any case. */
+    static final int EXCESS_REPLY_BYTES_MAX = 128 << 20;
 
     private final List<Sender> all = new ArrayList<>();
     private final Map<String, Sender> byKey = new HashMap<>();
@@ -165,6 +169,36 @@ final class GatewayTable
             ofKind(true).filter((sender) -> !sender.isOpen() && !sender.isAnnounced && sender.messages.size() > 0).toList()
                 .forEach(this::remove);
         }
+    }
+
+    /**
+     * Discards the oldest replies of the least recently used gateways while there are too many. Only a gateway's next command
+     * confirms its replies, so each one that has crashed or was leaked leaves up to a window of them behind.
+     */
+    void expireAbandonedReplies()
+    {
+        long total = all.stream().mapToLong(GatewayTable::excessReplyBytes).sum();
+        while (total > EXCESS_REPLY_BYTES_MAX)
+        {
+            final Sender oldest = all.stream().filter((sender) -> excessReplyBytes(sender) > 0)
+                .min(Comparator.comparingLong((sender) -> sender.usedTxid)).orElseThrow();
+            total -= excessReplyBytes(oldest);
+            while (excessReplyBytes(oldest) > 0)
+            {
+                oldest.replies.removeUpTo(oldest.replies.first());
+            }
+        }
+    }
+
+    private static long excessReplyBytes(final Sender sender)
+    {
+        return Math.max(0, sender.replies.bytes() - (sender.name.isEmpty() ? ANONYMOUS_REPLY_BYTES : REPLY_BYTES_MAX));
+    }
+
+    /** Frees the memory of replies that are no longer kept. This does not change the replicated state. */
+    void trimReplies()
+    {
+        all.forEach((sender) -> sender.replies.trim());
     }
 
     /** Adds a record to a gateway's messages and returns its offset, or returns -1 if the backlog is full. */

@@ -13,6 +13,8 @@ import java.io.IOException;
  */
 final class RecordQueue
 {
+    private static final int TRIMMED_BYTES_MIN = 64 << 10;
+
     private final UnsafeBuffer data = new UnsafeBuffer(new byte[64]);
     /** Where each record ends, by its number modulo the array's length. Positions count all bytes that were ever added. */
     private long[] ends = new long[4];
@@ -144,6 +146,16 @@ final class RecordQueue
         if (data.capacity() > capacity && tail - head < capacity / 4)
         {
             moveTo(new byte[(int)capacity]);
+        }
+    }
+
+    /** Reduces a large buffer that is mostly free. */
+    void trim()
+    {
+        final long needed = Math.max(TRIMMED_BYTES_MIN, 2 * (tail - head));
+        if (data.capacity() > 2 * needed)
+        {
+            moveTo(new byte[(int)needed]);
         }
     }
 

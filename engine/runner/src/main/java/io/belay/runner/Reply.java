@@ -30,7 +30,10 @@ public final class Reply extends Payload
         OK("was applied"),
         /** The command was applied, but its reply was longer than {@link Reply#LENGTH_MAX}. */
         REPLY_TOO_LONG("was applied, but its reply is longer than " + LENGTH_MAX + " bytes: return the data in several replies"),
-        /** The sequence was used before the gateway restarted, and its reply is no longer kept. Nothing was applied now. */
+        /**
+         * The sequence has been used, usually before the gateway restarted, and its reply is no longer kept. Nothing was applied
+         * again.
+         */
         REPLY_EXPIRED("was handled before the gateway restarted, and is too old for its reply to be kept"),
         /** The sequence was used for other bytes before the gateway restarted. This command was not applied. */
         OTHER_CONTENT("was not applied, because the gateway has used its sequence for another command: check firstSequence"),

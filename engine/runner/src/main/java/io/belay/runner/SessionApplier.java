@@ -72,6 +72,12 @@ final class SessionApplier
             table.continueMessagesAt(sender, request.firstMessage);
         }
 
+        if (state.isUpgraded())
+        {
+            table.expireAbandonedReplies();
+        }
+
+        table.trimReplies();
         announce(sender);
     }
 

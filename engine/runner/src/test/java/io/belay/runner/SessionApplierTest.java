@@ -171,4 +171,37 @@ class SessionApplierTest
 
         assertEquals(TestReplica.OUTPUT_LENGTH_MAX, replica.state.outputs.bytes());
     }
+
+    /** Leaves a gateway with about 30 MiB of replies that it has not confirmed. */
+    private static Sender abandonReplies(final TestReplica target)
+    {
+        final byte[] reply = new byte[Reply.LENGTH_MAX];
+        final long abandoned = target.open("", 100 + target.state.txid);
+        target.script = (text, step) -> step.reply(reply);
+        IntStream.rangeClosed(1, 512).forEach((sequence) -> target.command(abandoned, sequence, 0, "list"));
+
+        return target.state.gateways.findSession(abandoned);
+    }
+
+    @Test
+    void shouldExpireTheRepliesThatCrashedGatewaysHaveLeftBehind()
+    {
+        replica.submitAs("desk", session, "own");
+        final List<Sender> crashed = Stream.generate(() -> abandonReplies(replica)).limit(5).toList();
+        replica.open("", 1);
+
+        assertEquals(List.of(1, 512, 512, 512, 512), crashed.stream().map((sender) -> sender.replies.size()).toList());
+        assertTrue(crashed.get(0).replies.buffer().capacity() <= 4 * GatewayTable.ANONYMOUS_REPLY_BYTES);
+        assertEquals("own", replica.reply(session, 1).text());
+    }
+
+    @Test
+    void shouldKeepAbandonedRepliesInTheFirstFormat()
+    {
+        final TestReplica old = TestReplica.started();
+        final List<Sender> crashed = Stream.generate(() -> abandonReplies(old)).limit(5).toList();
+        old.open("", 1);
+
+        assertEquals(512, crashed.get(0).replies.size());
+    }
 }
