@@ -24,7 +24,10 @@ final class LocalFrames implements FrameSource
     private static final long STATUS_INTERVAL_NS = 100_000_000L;
     private static final long HEARTBEAT_TIMEOUT_NS = 2_000_000_000L;
     private static final long BEHIND_PARK_NS = 200_000;
-    /** An agent's thread has other work too, which must not wait long while this reader catches up from the files. */
+    /**
+     * A shared thread has other work too, which must not wait long while this reader catches up from the files. In a server, this
+     * also bounds what is buffered for a reader that has stopped.
+     */
     private static final int AGENT_READ_BYTES = 256 << 10;
     private static final String AHEAD = "is ahead of its node, and waits for the node to catch up";
     /** After receiving frames, a reader pauses this long for each other reader, so that frames accumulate into larger polls. */
@@ -77,7 +80,7 @@ final class LocalFrames implements FrameSource
         this.shared = shared;
         frames = new CommittedFrames(context.isWholeEntries);
         frames.whenOvertaken(() -> log.skipDeletedFiles(frames.positions()));
-        if (null != context.sleeper)
+        if (null != shared || null != context.sleeper)
         {
             frames.limitReads(AGENT_READ_BYTES);
         }

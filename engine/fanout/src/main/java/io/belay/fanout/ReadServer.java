@@ -17,10 +17,12 @@ import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.reader.ReadSnapshotRequestDecoder;
 import io.belay.support.api.Internal;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SessionTable;
+import io.belay.transport.internal.ClientShares;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
@@ -100,7 +102,7 @@ public final class ReadServer implements Agent
         final NanoClock clock,
         final ErrorHandler errors)
     {
-        this.requests = requests;
+        this.requests = Connector.limitToLongRequests(requests);
         this.streams = streams;
         this.sources = sources;
         this.clock = clock;
@@ -292,7 +294,7 @@ public final class ReadServer implements Agent
         final List<ReadPosition> positions,
         final long nowNs)
     {
-        if (sessions.size() > SESSIONS_MAX)
+        if (sessions.size() > SESSIONS_MAX && sessions.countOfMachine(session.endpoint()) > ClientShares.shareOf(SESSIONS_MAX))
         {
             session.end(ReadCode.BUSY, "the server has reached its limit of " + SESSIONS_MAX + " readers", nowNs);
 

@@ -500,6 +500,11 @@ class ReadServerTest
         final RemoteFrames late = reader(new BelayReader.Context());
         final String refusal = assertThrows(ReaderException.class, () -> run(late, 100)).getMessage();
         assertTrue(refusal.contains("limit of 256 readers"), refusal);
+
+        final RemoteFrames elsewhere = reader(new BelayReader.Context(), "10.0.0.2:1");
+        append("a");
+        run(elsewhere, 100);
+        assertEquals(List.of("1 a"), read);
     }
 
     @Test

@@ -234,6 +234,11 @@ final class ClientAdapter implements MessageHandler
             return true;
         }
 
+        if (!commands.accepts(session))
+        {
+            return false;
+        }
+
         commands.onCommand(session, OperatorCommand.of(command));
 
         return true;

@@ -249,7 +249,7 @@ public final class OwnerAgent implements Agent
      */
     public void snapshots(final SnapshotAgent agent)
     {
-        snapshots = new OwnerSnapshots(markets, sessions, agent.uploadQueues(), agent.tasks());
+        snapshots = new OwnerSnapshots(markets, sessions, agent.uploadQueues(), agent.tasks(), node::nanoTime);
         clientAdapter.snapshots(snapshots);
         agent.ceilingRenewalTimer(ceilingRenewalTimer);
     }

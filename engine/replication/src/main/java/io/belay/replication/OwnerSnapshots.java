@@ -14,6 +14,7 @@ import io.belay.replication.term.OwnerMarkets;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.SnapshotPutDecoder;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The owner agent's part in snapshot handling: forwards upload chunks to the snapshot agent, relays its responses to clients, and
@@ -25,6 +26,7 @@ final class OwnerSnapshots
 
     private final OwnerMarkets markets;
     private final ClientSessions sessions;
+    private final NanoClock clock;
     private final SnapshotUploadQueues uploadQueues;
     private final Queue<SnapshotTask> newTasks;
     private final List<SnapshotTask> runningTasks = new ArrayList<>();
@@ -36,10 +38,12 @@ final class OwnerSnapshots
         final OwnerMarkets markets,
         final ClientSessions sessions,
         final SnapshotUploadQueues uploadQueues,
-        final Queue<SnapshotTask> newTasks)
+        final Queue<SnapshotTask> newTasks,
+        final NanoClock clock)
     {
         this.markets = markets;
         this.sessions = sessions;
+        this.clock = clock;
         this.uploadQueues = uploadQueues;
         this.newTasks = newTasks;
         sessions.onClosed(uploadQueues::onSessionClosed); // If the queue is full, the upload's idle timeout cleans up instead.
@@ -87,7 +91,7 @@ final class OwnerSnapshots
     {
         final ClientSession session = sessions.get(sessionId);
 
-        return null == session || session.stream.offer(buffer, offset, length) || !session.stream.isConnected();
+        return null == session || sessions.sendOrDisconnect(session, buffer, offset, length, clock.nanoTime());
     }
 
     private boolean run(final SnapshotTask task)

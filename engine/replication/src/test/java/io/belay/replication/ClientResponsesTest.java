@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.sbe.client.BooleanType;
+import io.belay.sbe.client.Command;
 import io.belay.sbe.client.MessageHeaderDecoder;
 import io.belay.sbe.client.MessageHeaderEncoder;
 import io.belay.sbe.client.OpenSessionEncoder;
@@ -33,6 +34,34 @@ class ClientResponsesTest
         }
 
         assertEquals(0, cluster.owner.sessionCount());
+    }
+
+    @Test
+    void shouldLeaveTheCommandsOfAClientThatDoesNotReadInItsStream()
+    {
+        final TestOperator stopped = new TestOperator();
+        final Pipe.Receiver commands = stopped.requests().listen(null);
+        cluster.clientStreams = (streamId) -> stopped.responses();
+        cluster.owner.appendStream((listener) -> new JoinedStream(List.of(commands, cluster.appends.listen(listener))));
+        stopped.open();
+        cluster.run(5);
+        stopped.poll();
+        stopped.responses().block(true);
+        for (int i = 0; i < 200; i++)
+        {
+            stopped.command(Command.HANDOVER, 1, "beta", false, false);
+        }
+
+        cluster.run(20);
+        assertEquals(200 - 64, commands.waiting());
+        cluster.append("other");
+        cluster.run(20);
+        assertEquals(1, cluster.durable.size());
+
+        stopped.responses().block(false);
+        cluster.run(50);
+        stopped.poll();
+        assertEquals(200, stopped.answers.size());
     }
 
     @Test

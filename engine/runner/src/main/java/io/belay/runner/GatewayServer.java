@@ -34,8 +34,6 @@ final class GatewayServer implements AutoCloseable
     private static final int HELLOS_MAX = 64;
     private static final int HELLO_LENGTH_MAX = 512;
     private static final int QUERY_LENGTH_MAX = HELLO_LENGTH_MAX + Gateway.QUERY_LENGTH_MAX;
-    /** Nothing is sent to a gateway that has not polled for this long. It continues with its next hello. */
-    private static final long INACTIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicatedState state;
@@ -153,7 +151,7 @@ final class GatewayServer implements AutoCloseable
         final String endpoint = hello.endpoint();
         final String name = hello.name();
 
-        return connections.open(id, endpoint, isLocal, nowNs, (valid) ->
+        return connections.openFrom(sourceId, id, endpoint, isLocal, nowNs, (valid) ->
         {
             final GatewayConnection connection =
                 new GatewayConnection(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
@@ -183,7 +181,7 @@ final class GatewayServer implements AutoCloseable
             connection.isStatusPending |= hasChanged ||
                 connection.announcedSession != (null == sender ? 0 : sender.session.id()) ||
                 (null != sender && connection.announcedIgnoredTxid != sender.ignoredTxid && state.clock.isKnown());
-            count += nowNs - connection.lastReceivedNs() < INACTIVE_NS ? respond(connection, role) : 0;
+            count += connection.isActive(nowNs) ? respond(connection, role) : 0;
         }
 
         if (nowNs - sweptNs >= SWEEP_NS)

@@ -41,7 +41,7 @@ public abstract class FileSender<Q extends FileRequest>
             transfers.stream().filter((known) -> known.request.isSameTransfer(request)).findFirst().orElse(null);
         if (null == transfer)
         {
-            if (!ensureCapacity())
+            if (!ensureCapacity() && !admitsBeyondLimit(request))
             {
                 return; // The receiver will retry.
             }
@@ -73,13 +73,25 @@ public abstract class FileSender<Q extends FileRequest>
      */
     private boolean ensureCapacity()
     {
-        if (transfers.size() == config.transfersMax())
+        if (transfers.size() >= config.transfersMax())
         {
             transfers.stream().filter((transfer) -> 0 == transfer.totalLength && !transfer.isResponsePending)
                 .findFirst().ifPresent(this::end);
         }
 
         return transfers.size() < config.transfersMax();
+    }
+
+    /** Returns whether a new transfer may start although the limit has been reached. By default it may not. */
+    protected boolean admitsBeyondLimit(final Q request)
+    {
+        return false;
+    }
+
+    /** Returns the number of transfers whose latest request matches. */
+    protected final long countTransfers(final Predicate<Q> selection)
+    {
+        return transfers.stream().filter((transfer) -> selection.test(transfer.request)).count();
     }
 
     /** Starts a transfer. A failure is reported to the receiver, and does not stop the sender. */

@@ -12,6 +12,7 @@ public class ServerSession implements AutoCloseable
     /** Set by the table. */
     long id;
     String endpoint;
+    int requestSourceId;
     private long lastReceivedNs;
 
     /** Creates a session that owns the given reply stream and closes it with the session. */

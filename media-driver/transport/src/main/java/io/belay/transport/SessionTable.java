@@ -6,6 +6,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 import io.belay.support.internal.log.Loggers;
+import io.belay.transport.internal.ClientShares;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import static java.lang.System.Logger.Level.DEBUG;
@@ -36,7 +37,8 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
     /**
      * Creates an empty table.
      *
-     * @param sessionsMax   the number of sessions beyond which clients are rejected.
+     * @param sessionsMax   the number of sessions beyond which clients are rejected, unless their machine has few;
+     *                      see {@link ClientShares}.
      * @param timeoutNs     the period of inactivity after which a session expires.
      * @param onBadEndpoint receives the reason that an endpoint was rejected, worded to follow the client's name; and the
      *                      exception if the stream could not be opened, or else null.
@@ -108,6 +110,31 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
         return session;
     }
 
+    /**
+     * Like {@link #open}, but also refuses a client that has opened too many sessions through one request stream.
+     *
+     * @param sourceId the source of the request.
+     */
+    public S openFrom(final int sourceId, final long id, final String endpoint, final boolean isLocal, final long nowNs,
+        final Function<String, S> opener)
+    {
+        final long count = sessions.stream()
+            .filter((other) -> sourceId == other.requestSourceId && isLocal == other.endpoint.isEmpty()).count();
+        final S session = count < ClientShares.SESSIONS_PER_SOURCE_MAX ? open(id, endpoint, isLocal, nowNs, opener) : null;
+        if (null != session)
+        {
+            session.requestSourceId = sourceId;
+        }
+
+        return session;
+    }
+
+    /** Returns the number of sessions that reply to the same machine as an endpoint. */
+    public long countOfMachine(final String endpoint)
+    {
+        return sessions.stream().filter((session) -> ClientShares.isSameMachine(endpoint, session.endpoint)).count();
+    }
+
     private S add(final String endpoint, final boolean isLocal, final long nowNs, final Function<String, S> opener)
     {
         // A host name would make the driver wait for the name service, and other text could inject channel parameters.
@@ -117,7 +144,7 @@ public final class SessionTable<S extends ServerSession> implements AutoCloseabl
             return null;
         }
 
-        if (sessions.size() >= sessionsMax)
+        if (sessions.size() >= sessionsMax && !ClientShares.admits(sessionsMax, sessions.size(), countOfMachine(endpoint)))
         {
             return null;
         }

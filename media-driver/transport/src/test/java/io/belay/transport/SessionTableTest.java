@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
@@ -172,5 +173,20 @@ class SessionTableTest
 
         final long bytes = threads.getCurrentThreadAllocatedBytes() - before;
         assertTrue(bytes < rounds, bytes + " bytes");
+    }
+
+    @Test
+    void shouldAdmitOtherMachinesAfterOneHasLeakedAllSessions()
+    {
+        final SessionTable<Session> large = new SessionTable<>(64, TIMEOUT_NS);
+        IntStream.rangeClosed(1, 100).forEach((port) -> large.findOrOpen("127.0.0.1:" + port, 0, this::open));
+        assertEquals(64, large.size());
+
+        assertNotNull(large.open(1, "", true, 0, this::open));
+        IntStream.rangeClosed(1, 100).forEach((port) -> large.findOrOpen("127.0.0.11:" + port, 0, this::open));
+        assertEquals(64 + 1 + 4, large.size());
+
+        IntStream.rangeClosed(20, 100).forEach((host) -> large.findOrOpen("127.0.0." + host + ":1", 0, this::open));
+        assertEquals(64 + 16, large.size());
     }
 }

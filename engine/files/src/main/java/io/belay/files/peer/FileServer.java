@@ -16,10 +16,12 @@ import io.belay.support.internal.log.Loggers;
 import io.belay.transfer.FileSender;
 import io.belay.transfer.FileTransfer;
 import io.belay.transfer.SenderConfig;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
+import io.belay.transport.internal.ClientShares;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -77,7 +79,7 @@ public final class FileServer extends FileSender<PullRequest>
         final System.Logger errorLog)
     {
         super(CONFIG);
-        this.requests = requests;
+        this.requests = Connector.limitToShortRequests(requests);
         this.source = source;
         this.rateLimiter = rateLimiter;
         this.errorLog = errorLog;
@@ -137,6 +139,13 @@ public final class FileServer extends FileSender<PullRequest>
         {
             errorLog.log(WARNING, "a peer " + reason);
         }
+    }
+
+    @Override
+    protected boolean admitsBeyondLimit(final PullRequest request)
+    {
+        return ClientShares.admits(CONFIG.transfersMax(), transferCount(),
+            countTransfers((other) -> ClientShares.isSameMachine(request.endpoint(), other.endpoint())));
     }
 
     @Override

@@ -209,4 +209,14 @@ class FileServerTest
         assertTrue(first.isClosed);
         assertEquals(List.of("NOT_HERE 0"), answers());
     }
+
+    @Test
+    void shouldServeAnotherMachineWhileOneHoldsAllTransfers()
+    {
+        IntStream.rangeClosed(1, 100).forEach((port) -> send(request("127.0.0.1:" + port, "a", 0)));
+        send(request("127.0.0.2:1", "a", 0));
+
+        assertEquals(65, openCount);
+        assertEquals(3, requesters.get("127.0.0.2:1").messages.size());
+    }
 }

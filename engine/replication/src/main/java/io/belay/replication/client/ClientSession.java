@@ -47,6 +47,10 @@ public final class ClientSession
     /** Whether the client has requested batches, each of which a journal may then store as one record. */
     boolean usesBatches;
     boolean acceptsRanges;
+    /** The address and port of a remote client; empty for a local one. */
+    String endpoint = "";
+    /** The memory of the client's {@link PausedAppends} in all markets. */
+    long pausedBytes;
     boolean isStuck;
     long stuckSinceNs;
     private int nextOwnerNodeId;

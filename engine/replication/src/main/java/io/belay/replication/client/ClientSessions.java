@@ -1,6 +1,7 @@
 package io.belay.replication.client;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -12,6 +13,8 @@ import io.belay.replication.log.ReplicationException;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.internal.ClientShares;
+import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;
@@ -108,26 +111,41 @@ public final class ClientSessions
     /** Opens or refuses a session. The response is sent by {@link #step}, once the client's response stream is connected. */
     void open(final SessionRequest request, final RefusalCode refusal, final long nowNs)
     {
-        if (openings.size() >= SESSION_COUNT_MAX)
+        if (!hasSpace(openings.stream().map(Opening::session).toList(), request))
         {
-            throw new IllegalStateException(openings.size() + " clients are already waiting for a session response");
+            throw new IllegalStateException("too many requests of this client or of others are waiting for a session response");
         }
 
         final RefusalCode code =
-            RefusalCode.NONE == refusal && byId.size() >= SESSION_COUNT_MAX ? RefusalCode.SESSIONS_EXHAUSTED : refusal;
+            RefusalCode.NONE == refusal && !hasSpace(byId.values(), request) ? RefusalCode.SESSIONS_EXHAUSTED : refusal;
         final OutboundStream stream =
             request.isRemote() ? remoteStreams.apply(request.endpoint()) : streams.apply(request.responseStreamId());
         final long id = nextId++ & Long.MAX_VALUE;
         final ClientSession session = new ClientSession(
             id, 0 == request.clientId() ? id : request.clientId(), request.isNewClient() ||
-            0 == request.clientId(), request.name(),
+            0 == request.clientId(), request.shortName(),
             stream, request.sourceId(), request.isRemote(), totalInFlight);
+        session.endpoint = request.endpointOrEmpty();
         if (RefusalCode.NONE == code)
         {
             byId.put(id, session);
         }
 
         openings.add(new Opening(session, request.correlationId(), code, nowNs + OPEN_TIMEOUT_NS));
+    }
+
+    private static boolean hasSpace(final Collection<ClientSession> sessions, final SessionRequest request)
+    {
+        int countOfSource = 0;
+        int countOfMachine = 0;
+        for (final ClientSession other : sessions)
+        {
+            countOfSource += other.sourceId == request.sourceId() && other.isRemote == request.isRemote() ? 1 : 0;
+            countOfMachine += ClientShares.isSameMachine(request.endpointOrEmpty(), other.endpoint) ? 1 : 0;
+        }
+
+        return countOfSource < ClientShares.SESSIONS_PER_SOURCE_MAX &&
+            ClientShares.admits(SESSION_COUNT_MAX, sessions.size(), countOfMachine);
     }
 
     /** Sends pending responses and outcomes to the clients whose streams have connected or are able to accept them again. */
@@ -221,6 +239,23 @@ public final class ClientSessions
         close(session);
 
         return true;
+    }
+
+    /**
+     * Sends a response that those of other clients are queued behind.
+     *
+     * @return false under back pressure, until the client has been disconnected for not reading.
+     */
+    public boolean sendOrDisconnect(
+        final ClientSession session, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
+    {
+        if (session.stream.offer(buffer, offset, length))
+        {
+            session.isStuck = false;
+            return true;
+        }
+
+        return !session.stream.isConnected() || disconnectIfStuck(session, nowNs);
     }
 
     public void closeAll(final boolean shouldNotify)

@@ -11,6 +11,8 @@ package io.belay.replication.client;
 public record SessionRequest(
     long correlationId, long clientId, boolean isNewClient, int responseStreamId, String name, int sourceId, String endpoint)
 {
+    private static final int NAME_LENGTH_MAX = 256;
+
     /** Creates the request of a local client. */
     public SessionRequest(
         final long correlationId,
@@ -26,5 +28,16 @@ public record SessionRequest(
     boolean isRemote()
     {
         return null != endpoint;
+    }
+
+    /** Returns as much of the name as a session keeps. */
+    String shortName()
+    {
+        return name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX));
+    }
+
+    String endpointOrEmpty()
+    {
+        return isRemote() ? endpoint : "";
     }
 }

@@ -83,7 +83,7 @@ public final class SnapshotIntake
             previous.close();
             uploads.remove(previous);
         }
-        if (uploads.size() == TRACKED_UPLOADS_MAX)
+        if (uploads.size() == TRACKED_UPLOADS_MAX && !forgetOneEnded(part.clientSession()))
         {
             return null; // The client retries.
         }
@@ -102,6 +102,15 @@ public final class SnapshotIntake
         uploads.add(upload);
 
         return upload;
+    }
+
+    /** Forgets the oldest result, preferably of the same client. It is kept only in case its response was lost. */
+    private boolean forgetOneEnded(final long clientSession)
+    {
+        final List<IncomingSnapshotUpload> ended = uploads.stream().filter((upload) -> !upload.state.isOpen()).toList();
+
+        return !ended.isEmpty() && uploads.remove(
+            ended.stream().filter((upload) -> clientSession == upload.first.clientSession()).findFirst().orElse(ended.get(0)));
     }
 
     private void admit(final IncomingSnapshotUpload upload)

@@ -122,6 +122,11 @@ final class CommandReply
         complete(result, null, message);
     }
 
+    boolean isFor(final ClientSession client)
+    {
+        return session == client;
+    }
+
     /** Sends the reply. Returns false if the caller must retry. */
     boolean send(final ClientPublisher publisher)
     {

@@ -22,6 +22,8 @@ public final class OperatorCommands
 {
     /** How long a move waits for a state machine's replica to be reported as ready, or for its other market to arrive. */
     private static final long WAIT_NS = 2_000_000_000L;
+    private static final int UNSENT_REPLIES_MAX = 64;
+    private static final int WAITING_MAX = 4096;
 
     private final OwnerNode node;
     private final PeerNodes nodes;
@@ -60,6 +62,13 @@ public final class OperatorCommands
         {
             replies.removeIf((reply) -> reply.send(publisher));
         }
+    }
+
+    /** Returns false while a client's next command must stay in its stream, because too many earlier ones are unanswered. */
+    public boolean accepts(final ClientSession session)
+    {
+        return replies.stream().filter((reply) -> reply.isFor(session)).count() < UNSENT_REPLIES_MAX &&
+            waiting.stream().filter((command) -> command.reply.isFor(session)).count() < WAITING_MAX;
     }
 
     /** Handles an operator's command. The reply is sent when the change has finished or has been rejected. */

@@ -418,4 +418,19 @@ class SnapshotIntakeTest
             .putBytes(BYTES, at, PART);
         queues.onPut(message, 0, encoder.limit());
     }
+
+    @Test
+    void shouldStoreASnapshotWhileAnotherClientHasFilledTheTableWithRefusals()
+    {
+        node.code = SnapshotCode.UNKNOWN_MARKET;
+        for (int market = 1; market <= 1_100; market++)
+        {
+            intake.onPut(new SnapshotPut(1, market, market, 500, 0, BYTES.length, null), new UnsafeBuffer(BYTES), 0, PART, nowNs);
+        }
+
+        work();
+        node.code = SnapshotCode.RECEIVED;
+
+        assertEquals(SnapshotCode.STORED, putAll(2, 1, 500).code());
+    }
 }

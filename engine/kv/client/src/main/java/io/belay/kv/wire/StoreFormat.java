@@ -11,6 +11,8 @@ public final class StoreFormat
     public static final int STRICT_TTLS = 5;
     /** The first format in which a range keeps its history when it returns to a shard. */
     public static final int EARLIER_HOLDINGS = 5;
+    /** The first format in which a client can set a few pins although others have reached {@link #PINS_MAX}. */
+    public static final int PIN_SHARES = 5;
     /** The newest format that this version can apply. */
     public static final int NEWEST = STRICT_TTLS;
 

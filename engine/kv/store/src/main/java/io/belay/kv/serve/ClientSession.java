@@ -25,6 +25,8 @@ final class ClientSession extends ServerSession
     /** How long the replica pauses after back pressure, or 0 if the last page was sent. */
     long backoffNs;
     long blockedNs;
+    /** The number of blocks that the session has taken from the {@link RequestQuotas}. */
+    int blockCount;
     private final int sourceId;
     private final boolean isLocal;
     private final Consumer<ClientSession> onTimeout;

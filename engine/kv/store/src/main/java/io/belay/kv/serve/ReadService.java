@@ -59,6 +59,7 @@ final class ReadService
     private final KvReadDecoder readRequest = new KvReadDecoder();
     private final KvWatchDecoder watchRequest = new KvWatchDecoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
+    private RequestQuotas quotas = new RequestQuotas();
     private int pendingCount;
     private boolean isAboutToBeReady;
     private long nowNs;
@@ -143,7 +144,8 @@ final class ReadService
         PendingRead read = session.readsByTicket.get(ticket);
         if (null == read)
         {
-            if (session.readsByTicket.size() >= (pendingCount < READS_MAX ? SESSION_READS_MAX : SESSION_READS_MIN))
+            if (session.readsByTicket.size() >= (pendingCount < READS_MAX ? SESSION_READS_MAX : SESSION_READS_MIN) ||
+                !quotas.admit(session))
             {
                 return null;
             }
@@ -397,17 +399,13 @@ final class ReadService
     private void release(final PendingRead read)
     {
         read.session.readsByTicket.remove(read.ticket);
-        recycle(read);
-    }
-
-    private void recycle(final PendingRead read)
-    {
+        quotas.onReleased(read.session);
         read.session = null;
         pendingCount--;
         pool.push(read);
     }
 
-    /** Discards all requests of a session. */
+    /** Discards all requests of a session. They are not pooled, so that their memory does not outlive the client. */
     void discard(final ClientSession session)
     {
         if (session.readsByTicket.isEmpty())
@@ -421,13 +419,19 @@ final class ReadService
             {
                 waitingWatches.remove(read);
             }
-
-            recycle(read);
         }
 
+        pendingCount -= session.readsByTicket.size();
         session.readsByTicket.clear();
+        quotas.onReleased(session);
         session.readsByTicket.compact();
         session.queue.clear();
+    }
+
+    /** Must be called before the first request. */
+    void share(final RequestQuotas ofProcess)
+    {
+        quotas = ofProcess;
     }
 
     ShardReadGuard guard()

@@ -179,6 +179,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         framesNs = startNs;
     }
 
+    /** See {@link ReadService#share}. */
+    void share(final RequestQuotas quotas)
+    {
+        server.reads().share(quotas);
+    }
+
     /**
      * Runs one duty cycle.
      *

@@ -49,6 +49,7 @@ final class ShardRunner
     final ProcessConfig process;
     final StoreConfig config;
     final SharedDriver driver;
+    final RequestQuotas quotas;
     final Executor executor;
     final StoreSnapshotter storeSnapshotter;
     /** Completes when the replica is open and, if a media driver is running, listening for clients, or has failed. */
@@ -89,6 +90,7 @@ final class ShardRunner
         final ProcessConfig process,
         final StoreConfig config,
         final SharedDriver driver,
+        final RequestQuotas quotas,
         final ReplicaThreads threads,
         final Executor executor,
         final System.Logger logger)
@@ -96,6 +98,7 @@ final class ShardRunner
         this.process = process;
         this.config = config;
         this.driver = driver;
+        this.quotas = quotas;
         this.threads = threads;
         this.executor = executor;
         this.logger = Loggers.prefixed(

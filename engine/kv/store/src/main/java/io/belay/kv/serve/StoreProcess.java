@@ -50,6 +50,7 @@ public final class StoreProcess implements AutoCloseable
         try
         {
             final SharedDriver driver = new SharedDriver(config.driverDirectory());
+            final RequestQuotas quotas = new RequestQuotas();
             for (final StoreConfig store : config.stores())
             {
                 if (store.isFirstShard())
@@ -59,7 +60,7 @@ public final class StoreProcess implements AutoCloseable
 
                 final ReplicaThreads threads = threadsByStore.computeIfAbsent(store.name(),
                     (name) -> new ReplicaThreads(name, Runtime.getRuntime().availableProcessors(), driver.wakeSlots));
-                final ShardRunner shardRunner = new ShardRunner(config, store, driver, threads, executor, logger);
+                final ShardRunner shardRunner = new ShardRunner(config, store, driver, quotas, threads, executor, logger);
                 shards.add(shardRunner);
                 Daemons.create("belay-kv runner " + store.shardName(), shardRunner::run).start();
                 shardRunner.started.join();

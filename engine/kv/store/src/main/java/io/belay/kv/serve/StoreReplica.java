@@ -13,6 +13,7 @@ import io.belay.kv.wire.StoreStreams;
 import io.belay.support.lock.LivenessLocks;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
+import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServiceStreams;
@@ -96,6 +97,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             new ReplicaCycle.Identity(process.node(), process.nodes(), -1 - (new SecureRandom().nextLong() >>> 2));
         final Supplier<ReplicaCycle> newCycle = () -> new ReplicaCycle(config, identity, store, log, this, System.nanoTime());
         cycle = null == thread ? newCycle.get() : thread.call(newCycle);
+        cycle.share(shardRunner.quotas);
     }
 
     /** Returns the name under which the node shows the replica. A market's own name may be too long for it. */
@@ -132,8 +134,8 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
             throw new IOException("another process serves store '" + config.name() + "' for node '" + process.node() + "'");
         }
 
-        localRequests = streams.inbound(
-            Channels.ipc(), StoreStreams.requestStreamId(config.shardName(), process.node()), SourceListener.NONE);
+        localRequests = Connector.limitToShortRequests(streams.inbound(
+            Channels.ipc(), StoreStreams.requestStreamId(config.shardName(), process.node()), SourceListener.NONE));
         try
         {
             remoteRequests = process.address().isEmpty() ? null :

@@ -202,7 +202,7 @@ public final class StoreServer implements AutoCloseable
 
     private ClientSession open(final int sourceId, final boolean isLocal)
     {
-        return sessions.open(hello.session(), hello.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
+        return sessions.openFrom(sourceId, hello.session(), hello.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
             responseStreamFactory.open(endpoint, hello.streamId()), hello.streamId(), StoreFormat.supportsShards(hello.session()),
             sourceId, isLocal, this::onTimeout));
     }
@@ -377,6 +377,11 @@ public final class StoreServer implements AutoCloseable
     @Override
     public void close()
     {
+        for (int i = 0; i < sessions.size(); i++)
+        {
+            reads.discard(sessions.get(i));
+        }
+
         sessions.close();
         pendingSessions.clear();
     }

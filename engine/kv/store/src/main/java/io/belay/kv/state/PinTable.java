@@ -14,6 +14,9 @@ import java.nio.ByteOrder;
 final class PinTable
 {
     private static final int ID_LENGTH = 3 * Long.BYTES;
+    /** The number of pins that a session may have beyond the limit, and that all sessions together may have then. */
+    private static final int SESSION_SHARE = 64;
+    private static final int TOTAL_MAX = 12_500;
 
     private final VersionedStore store;
     private final ShardState state;
@@ -55,7 +58,7 @@ final class PinTable
             removeEnded(true);
         }
 
-        if (state.pinCount >= StoreFormat.PINS_MAX)
+        if (state.pinCount >= StoreFormat.PINS_MAX && !mayExceedLimit(frame.session(), null != existing))
         {
             return ResultCode.TOO_LARGE;
         }
@@ -65,6 +68,23 @@ final class PinTable
         state.pinCount++;
 
         return ResultCode.DONE;
+    }
+
+    private boolean mayExceedLimit(final long session, final boolean isRenewal)
+    {
+        return state.format >= StoreFormat.PIN_SHARES && (isRenewal || (state.pinCount < TOTAL_MAX && isBelowShare(session)));
+    }
+
+    private boolean isBelowShare(final long session)
+    {
+        final Tables.Cursor cursor = store.tables().cursor(Table.PINS);
+        int count = 0;
+        for (boolean isAtPin = cursor.first(); isAtPin && count < SESSION_SHARE; isAtPin = cursor.next())
+        {
+            count += session == cursor.key().getLong(Long.BYTES, ByteOrder.BIG_ENDIAN) ? 1 : 0;
+        }
+
+        return count < SESSION_SHARE;
     }
 
     private void remove(final DirectBuffer key, final DirectBuffer value)

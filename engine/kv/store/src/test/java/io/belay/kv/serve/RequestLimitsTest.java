@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A client that sends too much, reads nothing or disappears costs bounded memory and does not harm others. */
 class RequestLimitsTest
@@ -55,6 +57,29 @@ class RequestLimitsTest
         watching(100);
         assertEquals(65_536 + 16, other.statistic(Statistic.WATCHES));
         assertOtherIsServed();
+    }
+
+    @Test
+    void shouldLimitTheRequestsOfAClientInAllShardsUntilItsOthersHaveEnded()
+    {
+        final int block = RequestQuotas.BLOCK_REQUESTS;
+        final RequestQuotas quotas = new RequestQuotas(4);
+        final List<TestReplica> shards = Stream.generate(TestReplica::new).limit(4).toList();
+        shards.forEach((shard) -> shard.cycle.share(quotas));
+        final ToLongBiFunction<TestReplica, TestClient> leak = (shard, client) ->
+        {
+            IntStream.range(0, 2_000).forEach((i) -> client.watchKey("w" + i, shard.state.clock()));
+            return client.statistic(Statistic.WATCHES);
+        };
+        final List<TestClient> leaking = shards.stream().map(TestReplica::connect).toList();
+        assertEquals(5 * block, leak.applyAsLong(shards.get(0), leaking.get(0)));
+        assertEquals(block, leak.applyAsLong(shards.get(1), leaking.get(1)));
+        assertEquals(block + 5 * block, leak.applyAsLong(shards.get(1), shards.get(1).connect()));
+
+        shards.get(0).run(4_500);
+        assertEquals(5 * block, leak.applyAsLong(shards.get(2), leaking.get(2)));
+        shards.get(2).cycle.close();
+        assertEquals(5 * block, leak.applyAsLong(shards.get(3), leaking.get(3)));
     }
 
     @Test

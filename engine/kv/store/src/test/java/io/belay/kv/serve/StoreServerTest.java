@@ -30,6 +30,7 @@ import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
+import io.belay.transport.internal.ClientShares;
 import io.belay.wire.Defect;
 import io.belay.wire.FuzzRun;
 import io.belay.wire.MessageCorruptor;
@@ -56,7 +57,7 @@ class StoreServerTest implements StoreServer.Replica
 
     private final MemoryStreams streams = new MemoryStreams(512 << 10, 1376);
     private final InboundStream serverInput = streams.inbound(CHANNEL, REQUESTS, SourceListener.NONE);
-    private final OutboundStream requests = streams.outbound(CHANNEL, REQUESTS);
+    private OutboundStream requests = streams.outbound(CHANNEL, REQUESTS);
     private final InboundStream answers = streams.inbound(CHANNEL, ANSWERS, SourceListener.NONE);
     private final TestShard shard = new TestShard(new MemoryStore());
     private final TestLog log = new TestLog();
@@ -252,11 +253,11 @@ class StoreServerTest implements StoreServer.Replica
     }
 
     @Test
-    void shouldRefuseSessionsAtLimitUntilDisconnectedOnesExpire()
+    void shouldRefuseSessionsOfOneClientAtItsLimitUntilDisconnectedOnesExpire()
     {
         hello();
         IntStream.range(0, StoreServer.SESSIONS_MAX).forEach((i) -> hello(100 + i, ANSWERS + 1, BooleanType.T, ""));
-        assertEquals(StoreServer.SESSIONS_MAX, server.sessionCount());
+        assertEquals(ClientShares.SESSIONS_PER_SOURCE_MAX, server.sessionCount());
 
         nowNs += TimeUnit.SECONDS.toNanos(4);
         assertEquals(List.of(), hello(1, ANSWERS, BooleanType.F, ""));
@@ -265,6 +266,15 @@ class StoreServerTest implements StoreServer.Replica
         assertEquals(1, server.sessionCount());
         assertEquals(List.of("ready T"), hello(1, ANSWERS, BooleanType.F, ""));
         assertFalse(isAwaited);
+    }
+
+    @Test
+    void shouldServeAnotherClientWhileOneOpensSessionsInALoop()
+    {
+        IntStream.range(0, StoreServer.SESSIONS_MAX).forEach((i) -> hello(100 + i, ANSWERS + 1, BooleanType.T, ""));
+        requests = streams.outbound(CHANNEL, REQUESTS);
+
+        assertEquals(List.of("ready T"), hello());
     }
 
     @Test

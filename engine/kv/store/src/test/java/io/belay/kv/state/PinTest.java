@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.wire.StoreFormat;
+import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
+import io.belay.wire.Entry;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -69,6 +74,25 @@ class PinTest
         shard.passMs(1_001);
         assertEquals(ResultCode.DONE, pin(0, first, 60_000));
         assertEquals(StoreFormat.PINS_MAX, shard.state.pinCount());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 0", "5, 64"})
+    void shouldGiveAnotherClientItsShareOfPinsFromFormat5(final int format, final long share)
+    {
+        final TestShard full = new TestShard(new MemoryStore());
+        full.apply(TestCommand.create(format, 16 << 20));
+        final long timestamp = full.put("a", "1");
+        IntStream.rangeClosed(0, StoreFormat.PINS_MAX).forEach((id) -> full.apply(TestCommand.pin(id, timestamp, 60_000)));
+        for (int id = 0; id < 70; id++)
+        {
+            final byte[] frame = TestCommand.pin(id, timestamp, 60_000);
+            new KvPinEncoder().wrap(new UnsafeBuffer(frame), Entry.HEADER_LENGTH).session(TestCommand.SESSION + 1);
+            assertEquals(id < share ? ResultCode.DONE : ResultCode.TOO_LARGE, full.apply(frame).code());
+        }
+
+        assertEquals(ResultCode.DONE, full.apply(TestCommand.pin(1, timestamp, 60_000)).code());
+        assertEquals(StoreFormat.PINS_MAX + share, full.state.pinCount());
     }
 
     @Test
