@@ -78,6 +78,26 @@ class AeronStreamsTest
     }
 
     @Test
+    void shouldDeliverTheLongRequestsOfMoreSendersThanThereAreBuffers()
+    {
+        final InboundStream in = Connector.limitToLongRequests(streams.inbound(Channels.ipc(), 1, recorder));
+        final UnsafeBuffer request = new UnsafeBuffer(new byte[60_000]);
+        final List<String> expected = new ArrayList<>();
+        for (int i = 0; i < MessageAssembler.SHARED_BUFFERS_MAX + 8; i++)
+        {
+            final OutboundStream out = streams.outbound(Channels.ipc(512 << 10, MTU_BYTES), 1);
+            request.putInt(0, i);
+            Await.until("room", () -> out.offer(request, 0, request.capacity()));
+            expected.add(i + ":" + request.capacity());
+        }
+
+        Await.until("all requests", () -> in.poll(recorder, 1) >= 0 && recorder.messages.size() == expected.size());
+
+        assertEquals(expected.stream().sorted().toList(), recorder.messages.stream().sorted().toList());
+        assertEquals(expected.size(), in.sourceCount());
+    }
+
+    @Test
     void shouldCarryBulkDataOverIpc()
     {
         final InboundStream in = streams.inbound(Channels.ipc(), 1, SourceListener.NONE);
