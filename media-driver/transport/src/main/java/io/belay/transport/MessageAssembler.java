@@ -21,13 +21,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * memory, which otherwise depends on the number of senders and on the term lengths that they choose.
  * <p>
  * Each sender then has a small buffer, and borrows one of a few shared ones until a longer message has been delivered. While
- * none is free, the fragments stay in the sender's log buffer, so it sees back pressure. Allocates only to grow a buffer.
+ * none is free, the fragments stay in the sender's log buffer, so it sees back pressure. Waiting senders are served in order of
+ * arrival. Allocates only to grow.
  */
 final class MessageAssembler
 {
     static final int OWN_BYTES_MAX = 32 << 10;
     static final int SHARED_BUFFERS_MAX = 32;
-    /** How long others wait for the buffer of a sender that has stopped within a message. */
+    /** How long others wait, without any buffer becoming free, for a sender that has stopped within a message. */
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A longer time between two checks may be a pause of the polling thread, during which no sender could make progress. */
@@ -39,9 +40,12 @@ final class MessageAssembler
     private final NanoClock clock;
     private final ArrayDeque<UnsafeBuffer> free = new ArrayDeque<>(SHARED_BUFFERS_MAX);
     private final List<Assembly> borrowers = new ArrayList<>(SHARED_BUFFERS_MAX);
+    private final ArrayDeque<Assembly> waiters = new ArrayDeque<>();
     private int lengthMax = Integer.MAX_VALUE;
     private int ownBytesMax = Integer.MAX_VALUE;
     private long checkedNs;
+    /** For how long senders have waited since a long message was last delivered. */
+    private long blockedNs;
 
     /** Learns of a message that is discarded. */
     @FunctionalInterface
@@ -57,6 +61,7 @@ final class MessageAssembler
         private final UnsafeBuffer own = new UnsafeBuffer(new byte[0]);
         private UnsafeBuffer buffer = own;
         private boolean isBorrowing;
+        private boolean isWaiting;
         private int length;
         private int nextTermOffset = NO_MESSAGE;
         /** Whether the message is complete, and the handler has yet to accept it. */
@@ -83,7 +88,8 @@ final class MessageAssembler
     {
         if (0 != (header.flags() & BEGIN_FRAG_FLAG))
         {
-            release(assembly);
+            assembly.length = 0; // A first fragment that has had to wait keeps its turn.
+            assembly.isDeclined = false;
         }
         else if (header.termOffset() != assembly.nextTermOffset)
         {
@@ -117,6 +123,7 @@ final class MessageAssembler
         assembly.isDeclined = Action.ABORT == action;
         if (!assembly.isDeclined)
         {
+            blockedNs = assembly.isBorrowing ? 0 : blockedNs;
             release(assembly);
         }
 
@@ -135,26 +142,41 @@ final class MessageAssembler
 
     private boolean borrow(final Assembly assembly)
     {
-        if (SHARED_BUFFERS_MAX == borrowers.size() && !discardStalled())
+        if (borrowers.size() < SHARED_BUFFERS_MAX)
         {
-            return false;
+            lend(assembly);
+            return true;
         }
 
+        if (!assembly.isWaiting)
+        {
+            assembly.isWaiting = true;
+            waiters.addLast(assembly);
+        }
+
+        discardStalled();
+
+        return assembly.isBorrowing;
+    }
+
+    private void lend(final Assembly assembly)
+    {
         assembly.buffer = free.isEmpty() ? new UnsafeBuffer(new byte[0]) : free.pop();
         assembly.isBorrowing = true;
+        assembly.isWaiting = false;
+        assembly.stalledNs = 0;
         borrowers.add(assembly);
         ensureCapacity(assembly.buffer, assembly.length, 0);
         assembly.buffer.putBytes(0, assembly.own, 0, assembly.length);
-
-        return true;
     }
 
-    /** Frees the buffer of one sender that has kept others waiting for too long, and returns whether there was one. */
-    private boolean discardStalled()
+    /** Frees the buffer of one sender that has kept others waiting for too long. */
+    private void discardStalled()
     {
         final long nowNs = clock.nanoTime();
         final long elapsedNs = Math.max(0, Math.min(nowNs - checkedNs, CHECK_INTERVAL_NS_MAX));
         checkedNs = nowNs;
+        blockedNs += elapsedNs;
         Assembly stalled = null;
         for (int i = 0; i < borrowers.size(); i++)
         {
@@ -163,12 +185,10 @@ final class MessageAssembler
             stalled = null == stalled && borrower.stalledNs >= STALL_NS ? borrower : stalled;
         }
 
-        if (null != stalled)
+        if (null != stalled && blockedNs >= STALL_NS)
         {
             discard(stalled, "has stopped within a long message while others needed its buffer");
         }
-
-        return null != stalled;
     }
 
     /** If the listener throws, the message is kept, so that it is discarded and reported again. */
@@ -187,6 +207,15 @@ final class MessageAssembler
             free.push(assembly.buffer);
             assembly.buffer = assembly.own;
             assembly.isBorrowing = false;
+            if (!waiters.isEmpty())
+            {
+                lend(waiters.removeFirst()); // Otherwise a busy sender would borrow it again within the same poll.
+            }
+        }
+        else if (assembly.isWaiting)
+        {
+            waiters.remove(assembly);
+            assembly.isWaiting = false;
         }
 
         assembly.length = 0;

@@ -11,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
@@ -176,5 +177,66 @@ class MessageAssemblerTest
 
         assertEquals(senders.size(), messageCount);
         assertEquals(List.of(), discarded);
+    }
+
+    @Test
+    void shouldServeAWaitingSenderBeforeABusyOneBorrowsAgain()
+    {
+        final MessageAssembler.Assembly busy = borrowAll(false).get(0);
+        assertTrue(send(busy, 3, 4, true));
+        assertFalse(send(busy, 0, 4, true));
+        assertTrue(send(other, 2, 4, true));
+        assertTrue(send(busy, 2, 4, true));
+
+        assertEquals(3, messageCount);
+    }
+
+    @Test
+    void shouldLendNothingToAWaitingSenderThatIsGone()
+    {
+        final MessageAssembler.Assembly busy = borrowAll(false).get(0);
+        assembler.release(other);
+
+        assertTrue(send(busy, 3, 4, true));
+        assertTrue(send(busy, 0, 4, true));
+    }
+
+    @Test
+    void shouldKeepTheMessagesOfPausedSendersWhileTheOthersMakeProgress()
+    {
+        final List<MessageAssembler.Assembly> senders = borrowAll(false);
+        final MessageAssembler.Assembly busy = senders.get(0);
+        for (int i = 0; i < 1_000; i++)
+        {
+            nowNs += TimeUnit.MILLISECONDS.toNanos(10);
+            assertTrue(send(busy, 3, 4, true));
+            assertFalse(send(busy, 0, 4, true));
+            assertTrue(send(other, 2, 4, true));
+            assertTrue(send(busy, 2, 3, false));
+            assertFalse(send(other, 0, 4, true));
+        }
+
+        senders.forEach((sender) -> send(sender, 3, 4, true));
+        assertEquals(2_000 + senders.size(), messageCount);
+        assertEquals(List.of(), discarded);
+    }
+
+    @Test
+    void shouldServeASenderWhoseFirstFragmentHasWaited()
+    {
+        final List<MessageAssembler.Assembly> senders = borrowAll(false);
+        final MessageAssembler.Assembly wide = new MessageAssembler.Assembly();
+        final UnsafeBuffer first = new UnsafeBuffer(new byte[3 * PART]);
+        final Supplier<Action> begin = () ->
+        {
+            frame.termOffset(0).frameLength(HEADER_LENGTH + first.capacity()).flags((short)(BEGIN_FRAG_FLAG & 0xFF));
+            return assembler.onFragment(wide, first, 0, first.capacity(), header);
+        };
+        assertEquals(Action.ABORT, begin.get());
+        assertFalse(send(new MessageAssembler.Assembly(), 0, 3, true));
+        assertEquals(Action.ABORT, begin.get());
+        senders.subList(0, 2).forEach(assembler::release);
+
+        assertEquals(Action.CONTINUE, begin.get());
     }
 }
