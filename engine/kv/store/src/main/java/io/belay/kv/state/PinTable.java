@@ -53,14 +53,15 @@ final class PinTable
             return ResultCode.COMPACTED;
         }
 
-        if (state.pinCount >= StoreFormat.PINS_MAX)
+        final boolean hasShares = state.format >= StoreFormat.PIN_SHARES;
+        // A renewal adds no pin. It must not search a table that the shares have filled beyond the limit.
+        if (state.pinCount >= StoreFormat.PINS_MAX && !(hasShares && null != existing))
         {
             removeEnded(true);
-        }
-
-        if (state.pinCount >= StoreFormat.PINS_MAX && !mayExceedLimit(frame.session(), null != existing))
-        {
-            return ResultCode.TOO_LARGE;
+            if (state.pinCount >= StoreFormat.PINS_MAX && !(hasShares && isBelowShare(frame.session())))
+            {
+                return ResultCode.TOO_LARGE;
+            }
         }
 
         expiry.buffer.putLong(0, state.clock + Hlc.of(frame.durationMs(), 0), LITTLE_ENDIAN);
@@ -70,13 +71,13 @@ final class PinTable
         return ResultCode.DONE;
     }
 
-    private boolean mayExceedLimit(final long session, final boolean isRenewal)
-    {
-        return state.format >= StoreFormat.PIN_SHARES && (isRenewal || (state.pinCount < TOTAL_MAX && isBelowShare(session)));
-    }
-
     private boolean isBelowShare(final long session)
     {
+        if (state.pinCount >= TOTAL_MAX)
+        {
+            return false;
+        }
+
         final Tables.Cursor cursor = store.tables().cursor(Table.PINS);
         int count = 0;
         for (boolean isAtPin = cursor.first(); isAtPin && count < SESSION_SHARE; isAtPin = cursor.next())
