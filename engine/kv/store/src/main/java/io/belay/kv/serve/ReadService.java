@@ -100,7 +100,7 @@ final class ReadService
         final long ticket = readRequest.wrapAndApplyHeader(message, 0, header).ticket();
         final boolean isValid =
             readRequest.skipFrom() <= Keys.BOUND_LENGTH_MAX && readRequest.toLength() <= Keys.BOUND_LENGTH_MAX;
-        final PendingRead read = isValid ? admit(session, ticket, timeNs) : null;
+        final PendingRead read = isValid ? admit(session, ticket, false, timeNs) : null;
         if (null != read)
         {
             // A repeated linearizable read keeps its barrier. A read of a future timestamp needs a new one, to advance the clock.
@@ -120,7 +120,7 @@ final class ReadService
         final long ticket = watchRequest.wrapAndApplyHeader(message, 0, header).ticket();
         final boolean isValid = watchRequest.skipFrom() <= Keys.BOUND_LENGTH_MAX &&
             watchRequest.skipTo() <= Keys.BOUND_LENGTH_MAX && watchRequest.lastKeyLength() <= Keys.LENGTH_MAX;
-        final PendingRead watch = isValid ? admit(session, ticket, timeNs) : null;
+        final PendingRead watch = isValid ? admit(session, ticket, true, timeNs) : null;
         if (null != watch)
         {
             watch.setRouting(envelope);
@@ -139,13 +139,13 @@ final class ReadService
     }
 
     /** Returns the queued entry for a new or repeated request, or null if there are too many. */
-    private PendingRead admit(final ClientSession session, final long ticket, final long timeNs)
+    private PendingRead admit(final ClientSession session, final long ticket, final boolean isWatch, final long timeNs)
     {
         PendingRead read = session.readsByTicket.get(ticket);
         if (null == read)
         {
             if (session.readsByTicket.size() >= (pendingCount < READS_MAX ? SESSION_READS_MAX : SESSION_READS_MIN) ||
-                !quotas.admit(session))
+                !quotas.admit(session, isWatch))
             {
                 return null;
             }

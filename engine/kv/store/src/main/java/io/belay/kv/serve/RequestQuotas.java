@@ -27,10 +27,13 @@ final class RequestQuotas
         this.blocksMax = blocksMax;
     }
 
-    /** Returns whether a session may have one more request, after taking a block if it needs one. */
-    boolean admit(final ClientSession session)
+    /**
+     * Returns whether a session may have one more request, after taking a block if it needs one. Reads have one block more, so
+     * that a client whose watches have used up its quota can still read.
+     */
+    boolean admit(final ClientSession session, final boolean isWatch)
     {
-        return session.readsByTicket.size() < (session.blockCount + 1) * BLOCK_REQUESTS || takeBlock(session);
+        return session.readsByTicket.size() < (session.blockCount + (isWatch ? 1 : 2)) * BLOCK_REQUESTS || takeBlock(session);
     }
 
     private synchronized boolean takeBlock(final ClientSession session)

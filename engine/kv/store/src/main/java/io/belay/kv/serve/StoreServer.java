@@ -24,6 +24,7 @@ import io.belay.sbe.kv.ResultCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
@@ -46,6 +47,9 @@ public final class StoreServer implements AutoCloseable
     /** Each session uses 1.5 MiB of the media driver's memory. */
     public static final int SESSIONS_MAX = 512;
 
+    private static final int REFUSALS_MAX = 16;
+    private static final String FULL =
+        "has reached its limit of " + SESSIONS_MAX + " clients: close unused clients, or let threads share one";
     private static final int REQUESTS_MAX = 64;
     private static final int READ_LENGTH_MAX = 2048;
     private static final String UPGRADE_CLIENT = "holds one of several shards, or has partition rules. This client is too old " +
@@ -60,6 +64,8 @@ public final class StoreServer implements AutoCloseable
     private final ReadService reads;
     private final LockWaiters lockWaiters = new LockWaiters(this::sendNotice);
     private final SessionTable<ClientSession> sessions = new SessionTable<>(SESSIONS_MAX, SESSION_TIMEOUT_NS);
+    /** The clients that are being told that there is no space for them. */
+    private final SessionTable<ServerSession> refusals = new SessionTable<>(REFUSALS_MAX, SESSION_TIMEOUT_NS);
     /** The sessions that are waiting for a status or a page, unless they wait only for changes. */
     private final ArrayList<ClientSession> pendingSessions = new ArrayList<>();
     private final MessageHandler onLocal =
@@ -202,9 +208,32 @@ public final class StoreServer implements AutoCloseable
 
     private ClientSession open(final int sourceId, final boolean isLocal)
     {
-        return sessions.openFrom(sourceId, hello.session(), hello.endpoint(), isLocal, nowNs, (endpoint) -> new ClientSession(
-            responseStreamFactory.open(endpoint, hello.streamId()), hello.streamId(), StoreFormat.supportsShards(hello.session()),
-            sourceId, isLocal, this::onTimeout));
+        final String address = hello.endpoint();
+        final ServerSession refusal = refusals.find(hello.session());
+        final ClientSession session = sessions.openFrom(sourceId, hello.session(), address, isLocal, nowNs, (endpoint) ->
+            new ClientSession(responseStreamFactory.open(endpoint, hello.streamId()), hello.streamId(),
+                StoreFormat.supportsShards(hello.session()), sourceId, isLocal, this::onTimeout));
+        if (null != session && null != refusal)
+        {
+            refusals.remove(refusal);
+        }
+        else if (null == session && sessions.size() >= SESSIONS_MAX)
+        {
+            refuse(null != refusal ? refusal : refusals.open(hello.session(), address, isLocal, nowNs,
+                (endpoint) -> new ServerSession(responseStreamFactory.open(endpoint, hello.streamId()))));
+        }
+
+        return session;
+    }
+
+    /** The client repeats its hello while it needs a replica, so a status that cannot be sent yet is not kept. */
+    private void refuse(final ServerSession refusal)
+    {
+        if (null != refusal)
+        {
+            refusal.onReceived(nowNs);
+            sendStatus(refusal, FULL);
+        }
     }
 
     private void list(final ClientSession session)
@@ -278,7 +307,7 @@ public final class StoreServer implements AutoCloseable
         }
     }
 
-    private boolean send(final ClientSession session, final int length)
+    private boolean send(final ServerSession session, final int length)
     {
         return session.replies().offer(out, 0, length);
     }
@@ -309,6 +338,7 @@ public final class StoreServer implements AutoCloseable
         {
             sweptNs = nowNs;
             sessions.expire(nowNs);
+            refusals.expire(nowNs);
         }
 
         return !pendingSessions.isEmpty();
@@ -320,7 +350,6 @@ public final class StoreServer implements AutoCloseable
         return isBusy;
     }
 
-    /** The status comes last, because it completes the others. A client of release 4599dc31 ignores those. */
     private boolean sendStatus(final ClientSession session)
     {
         if (session.areStatisticsPending)
@@ -330,9 +359,20 @@ public final class StoreServer implements AutoCloseable
             session.areStatisticsPending = !send(session, statistics.limit());
         }
 
+        return !session.areStatisticsPending &&
+            sendStatus(session, store.routing().isSharded() && !session.supportsShards ? UPGRADE_CLIENT : "");
+    }
+
+    /**
+     * The status comes last, because it completes the others. A client of release 4599dc31 ignores those.
+     *
+     * @param problem why this client cannot use the replica, or an empty string.
+     */
+    private boolean sendStatus(final ServerSession session, final String problem)
+    {
         final KvReplicaInfoEncoder info = new KvReplicaInfoEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
         replica.describe(info);
-        if (session.areStatisticsPending || !send(session, info.limit()))
+        if (!send(session, info.limit()))
         {
             return false;
         }
@@ -343,11 +383,10 @@ public final class StoreServer implements AutoCloseable
             return false;
         }
 
-        final boolean isTooOld = store.routing().isSharded() && !session.supportsShards;
         final KvStatusEncoder status = new KvStatusEncoder().wrapAndApplyHeader(out, 0, headerEncoder);
         store.state().encode(state);
-        status.ready(replica.isReady() && !isTooOld ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity());
-        replica.describe(status, isTooOld ? UPGRADE_CLIENT : "");
+        status.ready(replica.isReady() && problem.isEmpty() ? BooleanType.T : BooleanType.F).putState(state, 0, state.capacity());
+        replica.describe(status, problem);
 
         return send(session, status.limit());
     }
@@ -383,6 +422,7 @@ public final class StoreServer implements AutoCloseable
         }
 
         sessions.close();
+        refusals.close();
         pendingSessions.clear();
     }
 }

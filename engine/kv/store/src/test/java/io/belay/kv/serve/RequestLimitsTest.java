@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.kv.Statistic;
@@ -75,11 +76,41 @@ class RequestLimitsTest
         assertEquals(5 * block, leak.applyAsLong(shards.get(0), leaking.get(0)));
         assertEquals(block, leak.applyAsLong(shards.get(1), leaking.get(1)));
         assertEquals(block + 5 * block, leak.applyAsLong(shards.get(1), shards.get(1).connect()));
+        leaking.get(1).get("a");
+        assertEquals(List.of(), leaking.get(1).takePage().keys());
 
         shards.get(0).run(4_500);
         assertEquals(5 * block, leak.applyAsLong(shards.get(2), leaking.get(2)));
         shards.get(2).cycle.close();
         assertEquals(5 * block, leak.applyAsLong(shards.get(3), leaking.get(3)));
+    }
+
+    @Test
+    void shouldTellAClientThatTheReplicaIsFullAndAdmitItOnceAnotherHasLeft()
+    {
+        for (int source = 2; source <= StoreServer.SESSIONS_MAX; source++)
+        {
+            replica.useSource(source);
+            assertTrue(replica.connect().isReplicaReady);
+        }
+
+        final TestClient late = replica.connect();
+        assertFalse(late.isReplicaReady);
+        assertTrue(late.trouble.contains("limit of 512 clients"), late.trouble);
+        late.get("a");
+        assertEquals(List.of(), late.takePages());
+
+        other.isConnected = false;
+        for (int i = 0; i < 8; i++)
+        {
+            replica.run(1_000);
+            late.isConnected = true; // The same object stands for the refusal's stream, which is closed, and for the session's.
+            late.refresh();
+        }
+
+        assertTrue(late.isReplicaReady);
+        late.get("a");
+        assertEquals(List.of("a"), late.takePage().keys());
     }
 
     @Test

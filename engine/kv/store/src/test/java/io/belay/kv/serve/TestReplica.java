@@ -64,6 +64,7 @@ final class TestReplica implements ReplicaCycle.Host
     private static final class Requests implements InboundStream
     {
         private final Deque<DirectBuffer> queue = new ArrayDeque<>();
+        private int sourceId = 1;
 
         @Override
         public int poll(final MessageHandler handler, final int countLimit)
@@ -72,7 +73,7 @@ final class TestReplica implements ReplicaCycle.Host
             for (; count < countLimit && !queue.isEmpty(); count++)
             {
                 final DirectBuffer request = queue.remove();
-                assertTrue(handler.onMessage(request, 0, request.capacity(), 1));
+                assertTrue(handler.onMessage(request, 0, request.capacity(), sourceId));
             }
 
             return count;
@@ -136,6 +137,12 @@ final class TestReplica implements ReplicaCycle.Host
         clients.add(new TestClient(this, sessionBase + clients.size() + 1));
 
         return clients.get(clients.size() - 1).refresh();
+    }
+
+    /** Makes the following requests come from another request stream. */
+    void useSource(final int sourceId)
+    {
+        requests.sourceId = sourceId;
     }
 
     void send(final DirectBuffer request, final int length)
