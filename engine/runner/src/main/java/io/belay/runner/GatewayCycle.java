@@ -86,6 +86,8 @@ final class GatewayCycle
     private Connection primaryConnection;
     private String primaryNode;
     private Role otherRole;
+    /** Until when a replica counts as having no space for this gateway. */
+    private long refusedUntilNs;
     /** The lowest txid at which a request to open the session is known to be durable. */
     private long openTxid = Long.MAX_VALUE;
     /** The txid at which the session was opened, or 0 until then. */
@@ -171,7 +173,13 @@ final class GatewayCycle
                 case RunnerStatusDecoder.TEMPLATE_ID -> onStatus(this, status.wrapAndApplyHeader(buffer, offset, header), null);
                 case RunnerSessionStatusDecoder.TEMPLATE_ID ->
                 {
-                    sessionStatus.wrapAndApplyHeader(buffer, offset, header).wrapStatus(nested);
+                    if (0 == sessionStatus.wrapAndApplyHeader(buffer, offset, header).statusLength())
+                    {
+                        refusedUntilNs = nowNs + PAUSE_NS;
+                        return true;
+                    }
+
+                    sessionStatus.wrapStatus(nested);
                     if (RunnerStatusDecoder.TEMPLATE_ID == RunnerMessages.templateOf(nested))
                     {
                         onStatus(this, status.wrapAndApplyHeader(nested, 0, header), sessionStatus);
@@ -210,6 +218,7 @@ final class GatewayCycle
         name = config.name.getBytes(UTF_8);
         nowNs = startNs;
         progressNs = startNs;
+        refusedUntilNs = startNs;
     }
 
     /** Adds the streams to a replica. */
@@ -545,6 +554,12 @@ final class GatewayCycle
                 (log.lastError().isEmpty() ? "the market accepts no appends; check 'belay status'" : log.lastError()) +
                 (addresses.isEmpty() && !config.replicas.isEmpty() ?
                     ". No node has an address for remote clients: set belay.node.NAME.clients for both nodes" : "");
+        }
+
+        if (nowNs - refusedUntilNs < 0)
+        {
+            return "a replica has reached its limit of " + GatewayServer.SESSIONS_MAX + " connected gateways. Close unused " +
+                "gateways, or let threads share one";
         }
 
         if (null != primaryNode)

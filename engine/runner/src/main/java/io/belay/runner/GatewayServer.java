@@ -12,9 +12,11 @@ import io.belay.sbe.runner.RunnerReplyEncoder;
 import io.belay.sbe.runner.RunnerSessionHelloDecoder;
 import io.belay.sbe.runner.RunnerSessionStatusEncoder;
 import io.belay.sbe.runner.RunnerStatusEncoder;
+import io.belay.sbe.runner.SessionCode;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
+import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -31,6 +33,7 @@ final class GatewayServer implements AutoCloseable
     /** Each session uses 1.5 MiB of the media driver's memory. */
     static final int SESSIONS_MAX = 512;
 
+    private static final int REFUSALS_MAX = 16;
     private static final int HELLOS_MAX = 64;
     private static final int HELLO_LENGTH_MAX = 512;
     private static final int QUERY_LENGTH_MAX = HELLO_LENGTH_MAX + Gateway.QUERY_LENGTH_MAX;
@@ -41,6 +44,8 @@ final class GatewayServer implements AutoCloseable
     private final long instance;
     private final QueryServer queries;
     private final SessionTable<GatewayConnection> connections = new SessionTable<>(SESSIONS_MAX, GatewayConnection.TIMEOUT_NS);
+    /** The gateways that are being told that there is no space for them. */
+    private final SessionTable<ServerSession> refusals = new SessionTable<>(REFUSALS_MAX, GatewayConnection.TIMEOUT_NS);
     private final MessageHandler onLocal = (buffer, offset, length, source) -> onMessage(buffer, offset, length, source, true);
     private final MessageHandler onRemote = (buffer, offset, length, source) -> onMessage(buffer, offset, length, source, false);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -133,7 +138,7 @@ final class GatewayServer implements AutoCloseable
         }
 
         final GatewayConnection known = connections.find(hello.wrapAndApplyHeader(nested, 0, header).connection());
-        final GatewayConnection connection = null == known ? open(sourceId, isLocal) : known;
+        final GatewayConnection connection = null == known ? open(isSessionHello, sourceId, isLocal) : known;
         if (null != connection && connection.isFrom(sourceId, isLocal))
         {
             connection.wantsReplies = Flag.T == hello.wantsReplies();
@@ -143,15 +148,15 @@ final class GatewayServer implements AutoCloseable
         }
     }
 
-    private GatewayConnection open(final int sourceId, final boolean isLocal)
+    private GatewayConnection open(final boolean isSessionHello, final int sourceId, final boolean isLocal)
     {
         final long id = hello.connection();
         final long gatewayInstance = hello.instance();
         final int streamId = hello.streamId();
         final String endpoint = hello.endpoint();
         final String name = hello.name();
-
-        return connections.openFrom(sourceId, id, endpoint, isLocal, nowNs, (valid) ->
+        final ServerSession refusal = refusals.find(id);
+        final GatewayConnection opened = connections.openFrom(sourceId, id, endpoint, isLocal, nowNs, (valid) ->
         {
             final GatewayConnection connection =
                 new GatewayConnection(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
@@ -160,6 +165,28 @@ final class GatewayServer implements AutoCloseable
 
             return connection;
         });
+        if (null != opened && null != refusal)
+        {
+            refusals.remove(refusal);
+        }
+        else if (null == opened && isSessionHello && connections.size() >= SESSIONS_MAX)
+        {
+            refuse(null != refusal ? refusal :
+                refusals.open(id, endpoint, isLocal, nowNs, (valid) -> new ServerSession(host.openReplies(valid, streamId))));
+        }
+
+        return opened;
+    }
+
+    /** Sends no RunnerStatus, from which the gateway would draw conclusions about its session. It repeats its hello. */
+    private void refuse(final ServerSession refusal)
+    {
+        if (null != refusal)
+        {
+            refusal.onReceived(nowNs);
+            refusal.replies().offer(envelope, 0, sessionStatus.wrapAndApplyHeader(envelope, 0, headerEncoder).confirmedMessage(0)
+                .lastMessage(0).format(state.format).code(SessionCode.TABLE_FULL).putStatus(out, 0, 0).limit());
+        }
     }
 
     /** Sends the statuses that are due and, as the primary, the replies and messages. Returns the number of the latter two. */
@@ -188,6 +215,7 @@ final class GatewayServer implements AutoCloseable
         {
             sweptNs = nowNs;
             connections.expire(nowNs);
+            refusals.expire(nowNs);
         }
 
         return count;
@@ -310,5 +338,6 @@ final class GatewayServer implements AutoCloseable
     public void close()
     {
         connections.close();
+        refusals.close();
     }
 }

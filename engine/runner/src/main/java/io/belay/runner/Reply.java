@@ -34,7 +34,7 @@ public final class Reply extends Payload
          * The sequence has been used, usually before the gateway restarted, and its reply is no longer kept. Nothing was applied
          * again.
          */
-        REPLY_EXPIRED("was handled before the gateway restarted, and is too old for its reply to be kept"),
+        REPLY_EXPIRED("was handled earlier, and its reply is no longer kept: the gateway has restarted, or has not read it"),
         /** The sequence was used for other bytes before the gateway restarted. This command was not applied. */
         OTHER_CONTENT("was not applied, because the gateway has used its sequence for another command: check firstSequence"),
         /** An operator has told the replicas to skip the command. It was not applied. */
