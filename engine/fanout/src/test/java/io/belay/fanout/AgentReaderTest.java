@@ -177,6 +177,22 @@ class AgentReaderTest
         }
     }
 
+    @Test
+    void shouldReadABacklogInSmallStepsOnTheThreadOfAServer()
+    {
+        IntStream.range(0, 100).forEach((i) -> append(entries.frame("f".repeat(10_000))));
+        marks(0).onCommitted(entries.position());
+        try (LocalFrames frames = new LocalFrames(context(), sleeper))
+        {
+            frames.poll((frame) -> txids.add(frame.txid()), 1_000);
+            assertTrue(frames.isBehind());
+
+            IntStream.range(0, 10).forEach((i) -> frames.poll((frame) -> txids.add(frame.txid()), 1_000));
+            assertEquals(100, txids.size());
+            assertTrue(frames.isAtHead());
+        }
+    }
+
     /** Returns the position of a frame that follows the last entry, without appending it. */
     private ReadPosition nextFrame()
     {

@@ -3,6 +3,7 @@ package io.belay.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.sbe.client.BooleanType;
 import io.belay.sbe.client.Command;
 import io.belay.sbe.client.MessageHeaderDecoder;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The responses that a client receives after its stream was back pressured. */
 class ClientResponsesTest
@@ -62,6 +64,32 @@ class ClientResponsesTest
         cluster.run(50);
         stopped.poll();
         assertEquals(200, stopped.answers.size());
+    }
+
+    @Test
+    void shouldLeaveFurtherCommandsInTheStreamWhileTooManyWaitForAStateMachine()
+    {
+        final long market = MarketId.of("orders");
+        final TestNodes nodes = new TestNodes(2);
+        nodes.markets.add(TestNodes.market("orders"));
+        nodes.startAll();
+        final TestNode alpha = nodes.node(TestNodes.ALPHA);
+        alpha.runMachines(new LocalMachine(market, 0, LocalMachine.Readiness.PRIMARY));
+        nodes.node(TestNodes.BETA).runMachines();
+        nodes.pass(5 * TestCluster.HEARTBEAT_NS);
+        IntStream.range(0, 4_095).forEach((i) -> alpha.client.command(Command.HANDOVER, market, "beta", false, false));
+        for (int i = 0; i < 2; i++)
+        {
+            alpha.client.command(Command.HANDOVER, MarketId.of("unknown"), "beta", false, false);
+            alpha.client.command(Command.HANDOVER, market, "beta", false, false);
+        }
+
+        nodes.runUntil(() -> !alpha.client.answers.isEmpty());
+        nodes.pass(TestCluster.HEARTBEAT_NS);
+        assertEquals(1, alpha.client.answers.size(), alpha.client.answers.get(0));
+
+        alpha.runMachines();
+        nodes.runUntil(() -> 4_099 == alpha.client.answers.size());
     }
 
     @Test

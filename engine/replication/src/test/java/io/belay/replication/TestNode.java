@@ -15,6 +15,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
 import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotConfig;
+import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.Command;
 import io.belay.transport.InboundStream;
@@ -298,6 +299,13 @@ public final class TestNode
     {
         return leases.get(market).leasedPosition(
             replication.watermarks(MarketId.of(market))::committedPosition, () -> nodes.nowNs, () -> nodes.nowNs / 1_000_000);
+    }
+
+    /** Sets the replicas of state machines beside this node, and makes it exchange their readiness. */
+    public void runMachines(final LocalMachine... machines)
+    {
+        replica.announceReadiness();
+        owner.machines().local(List.of(machines));
     }
 
     public OwnerView view(final String market)

@@ -64,8 +64,8 @@ public final class ClientRequests
         }
         catch (final RuntimeException ex)
         {
-            node.report("client " + request.name() + " was rejected, because this node cannot respond to it: " + ex.getMessage(),
-                ex);
+            node.report("client " + request.shortName() + " was rejected, because this node cannot respond to it: " +
+                ex.getMessage(), ex);
         }
     }
 
