@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.belay.cli.Belay;
+import io.belay.client.BelayClient;
 import io.belay.client.Change;
+import io.belay.client.SnapshotProgress;
+import io.belay.fanout.BelayReader;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.node.RefusingKernel;
@@ -27,6 +30,7 @@ import io.belay.node.history.EventFile;
 import io.belay.node.operators.OperatorGroup;
 import io.belay.replication.log.Caller;
 import io.belay.transport.Await;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -84,6 +88,47 @@ class OperatorCommandsTest
         assertEquals(thisProcess(), awaitCommand("assign --standby none: REFUSED").caller());
         assertEquals(ALPHA, alpha.market(BTC).owner());
         assertEquals(2, alpha.market(BTC).w());
+    }
+
+    @Test
+    void shouldRefuseTheOtherChangesOfTheToolButNotTheSnapshotsOfApplications() throws IOException
+    {
+        cluster.with("belay.market.w", "1").with("belay.market.standby", "").withCoordinators(1);
+        final Path state = Files.writeString(directory.resolve("state"), "state");
+        final List<String> commands = List.of("snapshot --market " + BTC + " --txid 1 " + state, "readers forget risk",
+            "engine snapshot --market " + BTC, "engine retire --market " + BTC, "kv split m --store s", "kv merge m --store s",
+            "kv upgrade --store s", "kv compact --at now --store s", "kv shards --repair --store s",
+            "kv locks --resolve --store s", "kv partition remove-rule a/ --store s");
+        try (RunningNode alpha = cluster.with(OperatorGroup.KEY, OTHER_GROUP).start(ALPHA))
+        {
+            alpha.awaitLive(BTC);
+            final BelayClient client = cluster.connect(ALPHA);
+            client.market(BTC).appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8);
+            BelayReader.connect(cluster.machine(ALPHA).readerContext().name("risk")).close();
+
+            commands.forEach((command) -> assertDenied(runAtDriver(command)));
+            assertDenied(CommandRun.of("cluster", "remove", BETA, "--config", cluster.file(ALPHA).toString()));
+            assertDenied(CommandRun.of("cluster", "snapshot", "--config", cluster.file(ALPHA).toString()));
+            assertEquals(thisProcess(), awaitCommand("cluster remove beta: REFUSED").caller());
+            assertTrue(client.snapshot(BTC, 1, state, TIMEOUT_NS, SnapshotProgress.NONE).isStored());
+        }
+
+        assertDenied(runAtDriver("readers forget risk")); // A stopped node keeps its group.
+
+        cluster.with(OperatorGroup.KEY, ownId("gid").toString()).start(ALPHA).awaitLive(BTC);
+        assertEquals(0, runAtDriver("readers forget risk").code());
+        assertEquals(thisProcess(), awaitCommand("readers forget risk").caller());
+    }
+
+    private CommandRun runAtDriver(final String command)
+    {
+        return CommandRun.of((command + " --aeron-dir " + cluster.aeronDirectory()).split(" ", -1));
+    }
+
+    private static void assertDenied(final CommandRun run)
+    {
+        assertEquals(1, run.code(), run::toString);
+        assertTrue(run.err().replaceAll("\\s+", " ").contains("is not in the group " + OTHER_GROUP), run::toString);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.InputPath;
+import io.belay.cli.common.OperatorCheck;
 import io.belay.client.BelayClient;
 import io.belay.client.SnapshotOutcome;
 import io.belay.client.SnapshotProgress;
@@ -68,6 +69,10 @@ public final class SnapshotCommand implements Callable<Integer>
         final long timeoutNs = options.timeoutNs();
         options.checkMarketName(market);
         checkFile();
+        if (!OperatorCheck.permits(spec, options.aeronDirectory(), "--market " + market + " --txid " + txid))
+        {
+            return ExitCodes.NEGATIVE;
+        }
         try (BelayClient client = options.connect())
         {
             final SnapshotOutcome outcome = client.snapshot(market, txid, file, timeoutNs, SnapshotProgress.NONE);

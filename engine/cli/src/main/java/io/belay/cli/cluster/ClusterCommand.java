@@ -150,6 +150,7 @@ public final class ClusterCommand implements Callable<Integer>
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
             "0:the snapshot is being written",
+            "1:the caller is not an operator",
             "2:invalid command line or configuration",
             "4:the coordinators have no leader"},
         mixinStandardHelpOptions = true)
@@ -158,6 +159,11 @@ public final class ClusterCommand implements Callable<Integer>
         @Override
         protected int run(final PrintWriter out)
         {
+            if (!isPermitted(""))
+            {
+                return ExitCodes.NEGATIVE;
+            }
+
             if (!query((inquiry) -> inquiry.snapshot(TIMEOUT_NS)))
             {
                 throw new UnreachableException("no coordinator responds as the leader, so no snapshot was taken");

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the node was removed, or was not known",
-        "1:the node is still a replica of a market",
+        "1:the node is still a replica of a market, or the caller is not an operator",
         "2:invalid command line or configuration",
         "4:the coordinators have no leader"},
     mixinStandardHelpOptions = true)
@@ -33,6 +33,11 @@ final class ClusterRemoveCommand extends CoordinatorQuery
     {
         final int nodeId = resolveNodeId();
         final String name = nodeNames().getOrDefault(nodeId, node);
+        if (!isPermitted(name))
+        {
+            return ExitCodes.NEGATIVE;
+        }
+
         final CoordinatorAdminClient.Removal removal = query((inquiry) -> inquiry.remove(nodeId, TIMEOUT_NS));
         if (null == removal)
         {

@@ -18,6 +18,7 @@ import io.belay.driver.LinkConfig;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.LinkSettings;
+import io.belay.node.operators.OperatorGroup;
 import io.belay.wire.Epoch;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Mixin;
@@ -90,6 +91,12 @@ public abstract class CoordinatorQuery implements Callable<Integer>
     public GroupMembers.Member localMember()
     {
         return CoordinatorConfig.requireMemberIn(settings, members);
+    }
+
+    /** Returns whether the configuration and this machine's nodes let the caller change something. Otherwise prints why not. */
+    public boolean isPermitted(final String subject)
+    {
+        return OperatorCheck.permits(spec, settings.aeron().get("aeron.dir"), settings.text(OperatorGroup.KEY, ""), subject);
     }
 
     public ParameterException usageError(final String text)

@@ -2,6 +2,7 @@ package io.belay.cli.engine;
 
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.OperatorCheck;
 import io.belay.cli.common.UnreachableException;
 import io.belay.driver.BelayDriver;
 import io.belay.fanout.BelayReader;
@@ -66,6 +67,12 @@ final class EngineOptions
         }
 
         return Path.of(directory);
+    }
+
+    /** Returns whether the caller may change the state machine. Otherwise prints the reason. */
+    boolean isPermitted()
+    {
+        return OperatorCheck.permits(spec, directory().toString(), "--market " + market);
     }
 
     BelayReader.Context reader()

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
     exitCodeList =
     {
         "0:the replica is retired",
-        "1:the replica is running, or the node still expects it",
+        "1:the replica is running, the node still expects it, or the caller is not an operator",
         "2:invalid command line",
         "4:the media driver is not running",
         "6:no replica of that market has run on this machine"},
@@ -36,6 +36,11 @@ final class EngineRetireCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
+        if (!options.isPermitted())
+        {
+            return ExitCodes.NEGATIVE;
+        }
+
         for (final MachineFiles files : options.nodes())
         {
             final String name = files.replicaName(options.market);

@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
     exitCodeList =
     {
         "0:the snapshot is stored",
-        "1:no snapshot was stored in time",
+        "1:no snapshot was stored in time, or the caller is not an operator",
         "2:invalid command line",
         "4:the media driver or node is not running",
         "6:no replica of that market has run on this machine"},
@@ -68,6 +68,11 @@ final class EngineSnapshotCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "must be greater than zero");
+        if (!options.isPermitted())
+        {
+            return ExitCodes.NEGATIVE;
+        }
+
         final long startNs = System.nanoTime();
         final Path directory = options.nodes().get(0).driverDirectory();
         try (BelayReader reader = BelayReader.connect(options.reader().liveOnly(true)))

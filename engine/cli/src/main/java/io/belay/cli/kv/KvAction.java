@@ -14,6 +14,7 @@ import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.KvSettings;
 import io.belay.cli.common.LinkOptions;
+import io.belay.cli.common.OperatorCheck;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.journal.output.Format;
 import io.belay.clock.Hlc;
@@ -52,6 +53,8 @@ abstract class KvAction implements Callable<Integer>
     @Spec
     CommandSpec spec;
     Line line;
+    /** The directory of this machine's media driver, or null for the default. */
+    private String driverDirectory;
 
     @Option(names = "--store", paramLabel = "NAME", order = 50, description = "Name of the store (default: the only store).")
     private String store;
@@ -101,6 +104,12 @@ abstract class KvAction implements Callable<Integer>
         return false;
     }
 
+    /** Returns whether the command changes the store's format, shards or history, which is reserved for operators. */
+    boolean isOperatorCommand()
+    {
+        return false;
+    }
+
     /** Lets a command add its own settings before it connects. */
     BelayStore.Context configure(final BelayStore.Context context)
     {
@@ -122,7 +131,13 @@ abstract class KvAction implements Callable<Integer>
         try
         {
             final Action action = prepare();
-            try (BelayStore connected = BelayStore.connect(configure(context())))
+            final BelayStore.Context context = configure(context());
+            if (isOperatorCommand() && !OperatorCheck.permits(spec, driverDirectory, "--store " + store))
+            {
+                return ExitCodes.NEGATIVE;
+            }
+
+            try (BelayStore connected = BelayStore.connect(context))
             {
                 return action.run(connected);
             }
@@ -178,6 +193,7 @@ abstract class KvAction implements Callable<Integer>
         final KvSettings settings = new KvSettings(options.settings(true, linkOptions.defines(false)));
         final String directory =
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.driverDirectory();
+        driverDirectory = directory;
         final long timeoutNs = ChangeOptions.timeoutNs(spec, timeout, "leaves no time");
         final boolean hasExplicitTimeout = SavedDefaults.isGiven(spec, "--timeout");
         if (null == store && null != addresses && settings.names().isEmpty())

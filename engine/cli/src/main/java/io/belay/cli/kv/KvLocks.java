@@ -42,6 +42,12 @@ final class KvLocks extends KvShardAction
     }
 
     @Override
+    boolean isOperatorCommand()
+    {
+        return isResolving;
+    }
+
+    @Override
     Action prepare()
     {
         return (store) -> show(store.shards());

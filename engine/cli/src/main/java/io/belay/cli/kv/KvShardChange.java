@@ -56,6 +56,12 @@ abstract class KvShardChange extends KvShardAction
     }
 
     @Override
+    boolean isOperatorCommand()
+    {
+        return !isDryRun;
+    }
+
+    @Override
     final Action prepare()
     {
         final Function<ShardPlanner, ShardPlan> planning = parse();

@@ -54,6 +54,12 @@ final class KvShards extends KvShardAction
     }
 
     @Override
+    boolean isOperatorCommand()
+    {
+        return repairs;
+    }
+
+    @Override
     Action prepare()
     {
         if (checks || repairs)

@@ -35,6 +35,12 @@ final class KvUpgrade extends KvAction
     private List<String> nodesWithoutReplica;
 
     @Override
+    boolean isOperatorCommand()
+    {
+        return true;
+    }
+
+    @Override
     Action prepare()
     {
         return this::upgrade;

@@ -337,6 +337,12 @@ final class KvWrites
         private String at;
 
         @Override
+        boolean isOperatorCommand()
+        {
+            return true;
+        }
+
+        @Override
         Action prepare()
         {
             final long limit = NOW.equals(at) ? Long.MAX_VALUE : parseTime(at);

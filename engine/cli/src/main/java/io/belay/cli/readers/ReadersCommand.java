@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.cli.common.FilesAction;
+import io.belay.cli.common.OperatorCheck;
 import io.belay.cli.common.UnreachableException;
 import io.belay.cli.status.StatusText;
 import io.belay.fanout.ObservedReader;
@@ -83,7 +84,7 @@ public final class ReadersCommand
         exitCodeListHeading = "%nExit status:%n",
         exitCodeList = {
             "0:the reader was forgotten",
-            "1:the reader is still running",
+            "1:the reader is still running, or the caller is not an operator",
             "2:invalid command line",
             "4:the media driver does not exist",
             "6:no reader has that name, or this user has no permission to remove it"},
@@ -113,6 +114,11 @@ public final class ReadersCommand
             {
                 throw new IOException("no reader in " + directory + " has the name '" + name + "': 'belay readers' lists them. " +
                     "A reader that is listed by its pid has no name, and no files are retained for it");
+            }
+
+            if (!OperatorCheck.permits(spec, directory.toString(), name))
+            {
+                return ExitCodes.NEGATIVE;
             }
 
             if (null != replica && !ReplicaStatus.forget(directory, name))

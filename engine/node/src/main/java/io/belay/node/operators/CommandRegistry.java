@@ -3,10 +3,12 @@ package io.belay.node.operators;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class CommandRegistry implements CommandAuthoriser
     private final Consumer<String> warnings;
     private final Map<Object, Decision> decisions = new ConcurrentHashMap<>();
     private final Deque<Object> keys = new ArrayDeque<>();
+    private volatile BiConsumer<String, Decision> toolLog = (command, decision) -> {};
     private volatile String whyUnidentified = "upgrade the 'belay' command or client library; if it is current, check that it " +
         "may write to the node's socket in aeron.dir, and try again";
 
@@ -58,6 +61,12 @@ public final class CommandRegistry implements CommandAuthoriser
         credentials = new PeerCredentials(nodeDirectory);
     }
 
+    /** Sets the log of the commands that the {@code belay} tool carries out itself. It is called like the other log. */
+    public void logToolCommands(final BiConsumer<String, Decision> commandLog)
+    {
+        toolLog = commandLog;
+    }
+
     @Override
     public Decision authorise(final OperatorCommand command)
     {
@@ -66,9 +75,19 @@ public final class CommandRegistry implements CommandAuthoriser
         return null != decision ? decision : new Decision(Caller.UNKNOWN, group.refusalOfUnidentified(whyUnidentified));
     }
 
-    /** Authorises and logs a command. Ignores any message that is not a valid {@code CommandRequest}. */
+    /** Authorises and logs a command. Ignores all but a valid {@code CommandRequest} and a request of {@link ToolCommands}. */
     void register(final SocketChannel connection, final ByteBuffer request) throws IOException
     {
+        final String toolCommand = ToolCommands.commandOf(request);
+        if (null != toolCommand)
+        {
+            final Decision decision = decide(connection);
+            toolLog.accept(toolCommand, decision);
+            connection.write(StandardCharsets.UTF_8.encode(Objects.toString(decision.refusal(), ToolCommands.PERMITTED)));
+
+            return;
+        }
+
         final UnsafeBuffer buffer = new UnsafeBuffer(request);
         if (Defect.NONE != MessageGuard.check(buffer, 0, request.limit()) ||
             CommandRequestDecoder.TEMPLATE_ID != Entry.templateId(buffer, 0))
@@ -78,13 +97,7 @@ public final class CommandRegistry implements CommandAuthoriser
 
         final OperatorCommand command =
             OperatorCommand.of(new CommandRequestDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()));
-        final PeerCredentials.Peer peer = credentials.of(connection);
-        if (null != peer.problem())
-        {
-            warnings.accept("operator commands are logged without their process id: " + peer.problem());
-        }
-
-        final Decision decision = new Decision(peer.caller(), group.refusalOf(peer));
+        final Decision decision = decide(connection);
         log.accept(command, decision);
         if (DECISIONS_MAX == keys.size())
         {
@@ -93,6 +106,30 @@ public final class CommandRegistry implements CommandAuthoriser
 
         keys.add(command.key());
         decisions.putIfAbsent(command.key(), decision);
+    }
+
+    private Decision decide(final SocketChannel connection) throws IOException
+    {
+        final PeerCredentials.Peer peer = credentials.of(connection);
+        if (null != peer.problem())
+        {
+            warnings.accept("operator commands are logged without their process id: " + peer.problem());
+        }
+
+        return new Decision(peer.caller(), group.refusalOf(peer));
+    }
+
+    void publishGroup(final Path socket)
+    {
+        try
+        {
+            ToolCommands.publish(socket, group);
+        }
+        catch (final IOException ex)
+        {
+            warnings.accept("commands such as 'belay snapshot' may not follow " + OperatorGroup.KEY + ": " + ex +
+                "; check the free space and the permissions of aeron.dir, and restart the node");
+        }
     }
 
     void checkGroup()

@@ -62,6 +62,7 @@ public final class OperatorSocket implements AutoCloseable
     public static OperatorSocket open(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
     {
         final OperatorSocket socket = new OperatorSocket(path, registry, warnings);
+        registry.publishGroup(path);
         try
         {
             socket.listen();
@@ -74,6 +75,19 @@ public final class OperatorSocket implements AutoCloseable
         }
 
         return socket;
+    }
+
+    /**
+     * Asks the nodes of a media driver whether this process may run a command that it carries out itself. Blocks.
+     *
+     * @param configured a group that the process must also be in.
+     * @param command    the command as the event log shows it.
+     * @return the reason for a refusal, or null if the command may run.
+     */
+    public static String refusalOf(final Path driverDirectory, final OperatorGroup configured, final String command)
+        throws IOException
+    {
+        return ToolCommands.refusalOf(driverDirectory, configured, command);
     }
 
     private void listen() throws IOException

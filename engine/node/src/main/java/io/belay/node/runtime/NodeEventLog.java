@@ -113,6 +113,19 @@ public final class NodeEventLog
         }
     }
 
+    /** Logs a command that the {@code belay} tool carries out itself, so that the node learns no result but a refusal. */
+    void onToolCommand(final String command, final CommandAuthoriser.Decision decision)
+    {
+        if (null == decision.refusal())
+        {
+            onRequest(null, command, decision);
+        }
+        else
+        {
+            onResult(null, command, CommandCode.REFUSED.name(), decision.refusal(), 0, decision.caller());
+        }
+    }
+
     /** Logs the result of a command. Does not block. */
     void onResult(
         final String market,

@@ -394,6 +394,7 @@ public final class NodeWiring implements AutoCloseable
         final Long2ObjectHashMap<String> names = marketNames();
         final CommandRegistry commands = new CommandRegistry(config.operators(), config.directory(),
             (command, decision) -> eventLog.onRequest(names.get(command.marketId()), command.describe(), decision), this::warn);
+        commands.logToolCommands(eventLog::onToolCommand);
         replication.owner().authoriser(commands);
 
         return commands;
