@@ -21,6 +21,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.belay.driver.seal.Datagram;
 import io.belay.driver.seal.DatagramDecryptor;
 import io.belay.driver.seal.DatagramEncryptor;
+import io.belay.transport.internal.SenderNames;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -256,6 +257,8 @@ final class Endpoints
         /** The plaintext length of the current frame. Aeron's poller keeps passing the length of the encrypted datagram. */
         private int frameLength;
         private final boolean sharesThreadWithSender;
+        private final boolean enforcesMarkets =
+            SenderNames.ENFORCING_ALIAS.equals(udpChannel().channelUri().get(CommonContext.ALIAS_PARAM_NAME));
         private boolean isCoalescing;
         private boolean isDispatched;
         private int skippedPolls;
@@ -335,7 +338,8 @@ final class Endpoints
             final int plaintextLength = socket.decrypt(buffer, length, source);
 
             return DatagramDecryptor.REFUSED != plaintextLength &&
-                gate.admits(socket.secret(), buffer, plaintextLength) ? plaintextLength : DatagramDecryptor.REFUSED;
+                gate.admits(socket.secret(), buffer, plaintextLength, enforcesMarkets) ?
+                plaintextLength : DatagramDecryptor.REFUSED;
         }
 
         /**

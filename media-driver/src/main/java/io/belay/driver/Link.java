@@ -50,6 +50,8 @@ public final class Link implements AutoCloseable
     private static final long POLL_INTERVAL_MS = 500;
     private static final int WARM_UP_DATAGRAMS = 12_000;
     private static final int WARM_UP_BYTES = 1_024;
+    private static final String LIMITED_REASON = ". Or the secret's markets have just changed, and its client must reconnect. " +
+        "Or the server at that port is too old to limit a secret to markets: upgrade and restart it";
 
     private final SecretFile file;
     private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
@@ -209,7 +211,8 @@ public final class Link implements AutoCloseable
             if (reportedSecrets.add(secret))
             {
                 changes.log(WARNING, "secret " + secret + " was refused on stream " + streamId + ": " +
-                    ClientStreams.refusalReason(secret.role(), streamId) + ". The roles are in " + file);
+                    ClientStreams.refusalReason(secret.role(), streamId) + (secret.markets().isEmpty() ? "" : LIMITED_REASON) +
+                    ". The roles are in " + file);
             }
         });
     }

@@ -1,6 +1,5 @@
 package io.belay.driver;
 
-import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import io.belay.support.internal.log.Loggers;
 import io.belay.transport.internal.SenderNames;
@@ -10,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.IntPredicate;
 
-/** Keeps the driver's {@link SenderNames}, from which nodes learn who has sent an append. Used by the driver's receiver. */
+/** Keeps the driver's {@link SenderNames}, from which servers learn who has sent a request. Used by the driver's receiver. */
 final class PublishedSenders
 {
     private final SenderNames names;
@@ -23,23 +22,35 @@ final class PublishedSenders
         names = new SenderNames(driverDirectory);
     }
 
-    /** Returns false if the name cannot be written. The session must then be refused, because it would pass for a node's. */
+    /**
+     * Returns false if the name cannot be written, or the session had another holder. The session must then be refused, because
+     * it would pass for a node's, or for that holder's.
+     */
     boolean add(final int sessionId, final Secret secret)
     {
-        if (published.contains(sessionId) || Role.APPEND != secret.role())
+        if (!secret.isClient())
         {
-            return !published.contains(sessionId) || names.read(sessionId).equals(nameOf(secret));
+            return !published.contains(sessionId);
+        }
+
+        final SenderNames.Sender sender = new SenderNames.Sender(nameOf(secret), secret.markets());
+        final SenderNames.Sender earlier = published.contains(sessionId) ? names.read(sessionId) : null;
+        if (null != earlier && (earlier.markets().equals(sender.markets()) || !earlier.name().equals(sender.name())))
+        {
+            return earlier.name().equals(sender.name());
         }
 
         try
         {
-            names.write(sessionId, nameOf(secret));
+            names.write(sessionId, sender);
+            published.add(sessionId);
 
-            return published.add(sessionId);
+            return true;
         }
         catch (final IOException ex)
         {
             delete(sessionId);
+            published.remove(sessionId);
             Loggers.of(PublishedSenders.class).log(System.Logger.Level.WARNING, "a client's session is refused: " + ex);
             return false;
         }

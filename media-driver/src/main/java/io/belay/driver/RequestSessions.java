@@ -48,6 +48,12 @@ final class RequestSessions
 
             return current.holder() == other.holder() || current.id() == other.id();
         }
+
+        /** Servers read a session's markets only once, so it cannot continue with other ones. */
+        boolean hasMarketsOf(final Secret other)
+        {
+            return secret.markets().equals(other.markets());
+        }
     }
 
     /**
@@ -63,7 +69,10 @@ final class RequestSessions
         lastSweepNs = clock.nanoTime();
     }
 
-    /** Records a datagram. Returns false if the session belongs to another holder, or if the client has too many sessions. */
+    /**
+     * Records a datagram. Returns false if the session belongs to another holder, or if the client has too many sessions. After
+     * the markets of its secret have changed, a session is refused until the servers have lost it.
+     */
     @SuppressWarnings("ReferenceEquality") // Avoids a volatile write for each datagram.
     boolean claim(final int sessionId, final Secret secret)
     {
@@ -86,6 +95,11 @@ final class RequestSessions
                 return false;
             }
 
+            if (!session.hasMarketsOf(secret))
+            {
+                return nowNs - session.lastReceivedNs >= timeoutNs && add(sessionId, secret, nowNs);
+            }
+
             session.secret = secret;
         }
 
@@ -96,15 +110,16 @@ final class RequestSessions
 
     private synchronized boolean add(final int sessionId, final Secret secret, final long nowNs)
     {
+        final int previousId = SessionIds.previous(sessionId);
+        final Session previous = byId.get(previousId);
+        final boolean isContinued = null != previous && previous.belongsTo(secret);
         if ((secret.isClient() && countByHolder.get(secret.holder()) >= SESSIONS_PER_CLIENT_MAX) ||
-            !senders.add(sessionId, secret))
+            (isContinued && !previous.hasMarketsOf(secret)) || !senders.add(sessionId, secret))
         {
             return false;
         }
 
-        final int previousId = SessionIds.previous(sessionId);
-        final Session previous = byId.get(previousId);
-        final Session session = null != previous && previous.belongsTo(secret) ? previous : new Session();
+        final Session session = isContinued ? previous : new Session();
         byId.remove(SessionIds.previous(previousId), session);
         session.secret = secret;
         session.lastReceivedNs = nowNs;

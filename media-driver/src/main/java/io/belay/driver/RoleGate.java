@@ -21,7 +21,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Enforces the roles of secrets on the frames of one driver. There are four rules:
  * <ol>
- * <li>A client's secret is accepted only on the {@linkplain ClientStreams request streams} of its role.</li>
+ * <li>A client's secret is accepted only on the {@linkplain ClientStreams request streams} of its role. One that is
+ *     limited to some markets is accepted only at the ports of servers that enforce that limit.</li>
  * <li>A session on a request stream belongs to the holder of the secret that opened it.</li>
  * <li>All replies to such a session are encrypted with that secret, and are dropped once the secret is revoked. A reply stream
  *     identifies the session by its initial term id; see {@link io.belay.transport.InboundStream#replyChannel}.</li>
@@ -58,9 +59,10 @@ final class RoleGate
     /**
      * Returns whether a frame that arrived at a subscription's socket is permitted.
      *
-     * @param secret the secret that authenticated the frame, or null for plaintext that the keyring accepts.
+     * @param secret          the secret that authenticated the frame, or null for plaintext that the keyring accepts.
+     * @param enforcesMarkets whether the server at this socket enforces the markets of secrets.
      */
-    boolean admits(final Secret secret, final DirectBuffer frame, final int length)
+    boolean admits(final Secret secret, final DirectBuffer frame, final int length, final boolean enforcesMarkets)
     {
         if (null == secret || !hasIds(frame, length))
         {
@@ -70,7 +72,8 @@ final class RoleGate
         final int streamId = streamId(frame);
         final boolean isRequest = null != sessions && ClientStreams.carriesRequests(streamId);
         final boolean isPermitted = isRequest ?
-            ClientStreams.permits(secret.role(), streamId) && sessions.claim(sessionId(frame), secret) :
+            ClientStreams.permits(secret.role(), streamId) && (enforcesMarkets || secret.markets().isEmpty()) &&
+                sessions.claim(sessionId(frame), secret) :
             !secret.isClient() || (isOwn(secret) && ClientStreams.carriesReplies(streamId));
 
         return isPermitted || refuse(secret, streamId);
@@ -166,7 +169,7 @@ final class RoleGate
 
         final Secret accepted = current.find(sessionSecret.id());
 
-        return null == accepted ? null : datagramEncryptor.encrypt(frame, accepted);
+        return null == accepted || !requests.hasMarketsOf(accepted) ? null : datagramEncryptor.encrypt(frame, accepted);
     }
 
     private static boolean isUnrestricted(final Secret secret)

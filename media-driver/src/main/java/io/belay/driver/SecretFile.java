@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,14 +23,19 @@ import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
 import io.belay.support.api.Internal;
+import io.belay.support.internal.NamePatterns;
 import io.belay.support.text.InputText;
+import io.belay.wire.MarketId;
 
 /**
  * Reads and validates the file with a cluster's secrets, one per line. The first line is used to encrypt, and every line is
  * accepted for decryption. The line {@code plain} stands for plaintext, and {@code #} starts a comment.
  * <p>
  * A secret may be preceded by a role, and the role may be followed by a name. They come first so that a truncated line is
- * rejected instead of becoming a secret without a role. Messages from this class never include the content of a line.
+ * rejected instead of becoming a secret without a role. For the same reason, {@code markets LIST} precedes the role that it
+ * limits. Versions up to 0.3.0 reject such a line, and every truncated form of it.
+ * <p>
+ * Messages from this class never include the content of a line.
  */
 @Internal
 public final class SecretFile
@@ -50,6 +56,10 @@ public final class SecretFile
     /** A longer first word is assumed to be a secret rather than a misspelled role. */
     private static final int ROLE_LENGTH_MAX = 16;
     private static final String PLAIN = "plain";
+    private static final String MARKETS = "markets";
+    private static final int MARKETS_LENGTH_MAX = 4096;
+    private static final String MARKETS_RULE = "the markets are " + NamePatterns.RULE + ", such as BTC-USD,fx/*, of at most " +
+        MARKETS_LENGTH_MAX + " characters";
     private static final String REMEDY = "generate a secret with 'belay link new'";
     private static final int SECRET_BYTES_MIN = 32;
     private static final int LINES_MAX = 256;
@@ -90,6 +100,27 @@ public final class SecretFile
         }
 
         return (role + " " + name).strip() + " " + newSecret();
+    }
+
+    /**
+     * Returns a line with a new secret whose role is limited to some markets.
+     *
+     * @throws IllegalArgumentException if the name or the list is not valid, or the role is a node's.
+     */
+    public static String newLine(final Role role, final String name, final String markets)
+    {
+        if (Role.NODE == role || !isMarketList(markets))
+        {
+            throw new IllegalArgumentException(
+                Role.NODE == role ? "only the roles read and append can be limited" : MARKETS_RULE);
+        }
+
+        return MARKETS + " " + markets + " " + newLine(role, name);
+    }
+
+    private static boolean isMarketList(final String text)
+    {
+        return text.length() <= MARKETS_LENGTH_MAX && null != NamePatterns.parse(text, MarketId::isName);
     }
 
     /** Returns whether a text contains a secret in the format of {@link #newSecret}. */
@@ -251,6 +282,28 @@ public final class SecretFile
             return new Secret(secretBytes(line, number), config.cluster());
         }
 
+        if (!MARKETS.equalsIgnoreCase(words[0]))
+        {
+            return secretWithRole(words, "", number);
+        }
+
+        if (!isMarketList(words[1]))
+        {
+            throw refusal("has an invalid list of markets in line " + number + ": " + MARKETS_RULE, null);
+        }
+
+        final Role role = words.length < 4 ? null : Role.of(words[2]);
+        if (null == role || Role.NODE == role)
+        {
+            throw refusal("limits line " + number + " to markets, but the list is not followed by the role read or append and " +
+                "a secret. Generate a line with 'belay link new --role ROLE --name NAME --markets LIST'", null);
+        }
+
+        return secretWithRole(Arrays.copyOfRange(words, 2, words.length), words[1], number);
+    }
+
+    private Secret secretWithRole(final String[] words, final String markets, final int number)
+    {
         final Role role = Role.of(words[0]);
         if (null == role || words.length > 3)
         {
@@ -266,7 +319,7 @@ public final class SecretFile
             throw refusal("has an invalid name in line " + number + ": " + NAME_RULE + ", and precedes the secret", null);
         }
 
-        return new Secret(secretBytes(unquoted(words[words.length - 1]), number), config.cluster(), role, name);
+        return new Secret(secretBytes(unquoted(words[words.length - 1]), number), config.cluster(), role, name, markets);
     }
 
     private byte[] secretBytes(final String line, final int number)

@@ -18,6 +18,7 @@ import io.belay.driver.seal.DatagramEncryptor;
 import io.belay.driver.seal.Keyring;
 import io.belay.driver.seal.Role;
 import io.belay.driver.seal.Secret;
+import io.belay.transport.internal.SenderNames;
 import io.belay.transport.internal.SessionIds;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,7 +95,7 @@ class RoleGateTest
 
     private boolean admits(final Secret secret, final int sessionId, final int streamId)
     {
-        return gate.admits(secret, new UnsafeBuffer(data(sessionId, streamId)), DataHeaderFlyweight.HEADER_LENGTH);
+        return gate.admits(secret, new UnsafeBuffer(data(sessionId, streamId)), DataHeaderFlyweight.HEADER_LENGTH, true);
     }
 
     private boolean admitsFeedback(final Secret secret, final int sessionId, final int streamId)
@@ -132,7 +133,7 @@ class RoleGateTest
             assertTrue(admits(NODE, streamId, streamId), "stream " + streamId);
         }
 
-        assertFalse(gate.admits(RISK, new UnsafeBuffer(data(REQUEST_SESSION, READS)), 19));
+        assertFalse(gate.admits(RISK, new UnsafeBuffer(data(REQUEST_SESSION, READS)), 19, true));
     }
 
     @Test
@@ -264,5 +265,42 @@ class RoleGateTest
         assertTrue(admits(AUDIT, SessionIds.next(requests), READS), "another holder gets a session of its own");
 
         assertEquals(Secret.nameOf(NEXT_RISK.id()), idOf(publications.encrypt(data(replies, FRAMES), datagramEncryptor)));
+    }
+
+    private static Secret limited(final String markets)
+    {
+        return new Secret("risk".getBytes(US_ASCII), "", Role.READ, "risk", markets);
+    }
+
+    @Test
+    void shouldRefuseALimitedSecretAtAServerThatWouldNotEnforceTheLimit()
+    {
+        final UnsafeBuffer frame = new UnsafeBuffer(data(REQUEST_SESSION, READS));
+
+        assertFalse(gate.admits(limited("fx/*"), frame, frame.capacity(), false));
+        assertTrue(gate.admits(RISK, frame, frame.capacity(), false));
+    }
+
+    @Test
+    void shouldInterruptASessionWhoseMarketsChangeUntilItsServerHasLostIt()
+    {
+        final SenderNames names = new SenderNames(directory);
+        openSession(RISK);
+        assertEquals(new SenderNames.Sender("risk", ""), names.read(REQUEST_SESSION));
+
+        final Secret limited = limited("fx/*");
+        keyring = keyring(NODE, limited);
+        assertRepliesWith(null);
+        nowNs += TIMEOUT_NS - 1;
+        assertFalse(admits(limited, REQUEST_SESSION, READS));
+        assertFalse(admits(limited, SessionIds.next(REQUEST_SESSION), READS), "the stream's next publication");
+
+        nowNs++;
+        assertTrue(admits(limited, REQUEST_SESSION, READS));
+        assertEquals(new SenderNames.Sender("risk", "fx/*"), names.read(REQUEST_SESSION));
+        assertEquals(DROPPED, idOf(publications.encrypt(data(REPLY_SESSION, FRAMES), datagramEncryptor)), "the old replies");
+
+        keyring = keyring(NODE, limited("fx/*"));
+        assertTrue(admits(limited("fx/*"), REQUEST_SESSION, READS), "a reload without a change");
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 
 import io.belay.driver.seal.Keyring;
@@ -199,6 +201,57 @@ class SecretFileTest
             (secret + "\u00a0\n").getBytes(UTF_8)))
         {
             assertEquals(expected, new SecretFile(SecretFiles.write(file, saved)).read().toString());
+        }
+    }
+
+    @Test
+    void shouldRefuseAMalformedLimit() throws IOException
+    {
+        for (final String list : List.of("*", "BTC,", "BTC;ETH", "B*C", "fx/**", "-a", secret, "a,".repeat(2048) + "a"))
+        {
+            assertRefused(SecretFiles.write(file, "markets " + list + " read risk " + secret), "has an invalid list", "fx/*");
+        }
+
+        for (final String start : List.of("markets BTC node a ", "markets BTC ", "markets BTC ETH read ", "markets read risk "))
+        {
+            assertRefused(SecretFiles.write(file, start + secret), "limits line 1 to markets", "--markets LIST");
+        }
+
+        assertThrows(IllegalArgumentException.class, () -> SecretFile.newLine(Role.NODE, "a", "BTC"));
+        assertThrows(IllegalArgumentException.class, () -> SecretFile.newLine(Role.READ, "a", ""));
+    }
+
+    @Test
+    void shouldNeverTakeADamagedLimitedLineForAnUnlimitedOne() throws IOException
+    {
+        final String markets = "BTC-USD,ETH-USD,SOL-USD,XRP-USD,fx/*";
+        final String line = "markets " + markets + " read risk belay-secret-" + "5a".repeat(32);
+        final SecretFile parser = new SecretFile(LinkConfig.of(file));
+        assertEquals(markets, parser.parse(line + " # the risk desk").secrets().get(0).markets());
+        assertTrue(read(line).toString().contains("(read risk, only " + markets + ")"));
+        for (int length = 0; length < line.length(); length++)
+        {
+            final String truncated = line.substring(0, length);
+            assertThrows(DriverRefusedException.class, () -> parser.parse(truncated), truncated);
+        }
+
+        final Random random = new Random(7);
+        final String noise = " \t,*#\"'\n\0\u00a0aM/";
+        for (int i = 0; i < 3_000; i++)
+        {
+            final StringBuilder damaged = new StringBuilder(line);
+            random.ints(1 + random.nextInt(3), 0, 64).forEach((at) -> damaged.replace(
+                at, at + random.nextInt(3), String.valueOf(noise.charAt(random.nextInt(noise.length())))));
+            try
+            {
+                parser.parse(damaged.toString()).secrets().stream()
+                    .filter((parsed) -> parsed.markets().isEmpty() && damaged.indexOf("\n") < 0)
+                    .forEach((parsed) -> fail(damaged.toString()));
+            }
+            catch (final DriverRefusedException ex)
+            {
+                assertFalse(ex.getMessage().contains("5a5a"), ex::getMessage);
+            }
         }
     }
 }

@@ -243,6 +243,35 @@ class AccessTest
     }
 
     @Test
+    void shouldKeepALimitedUserFromOtherKeysAndStreams() throws IOException
+    {
+        final String others = "trader read-write secret-of-the-trader\n";
+        replace(users, others + "fx read-write:fx:*,rate,empty secret-of-fx\n");
+        final RedisGateway gateway = startWithUsers();
+        final RespClient trader = gateways.connect(gateway);
+        final RespClient client = gateways.connect(gateway);
+        assertEquals("+OK", trader.pipeline(AS_TRADER, "MSET a 1 fx 1 rates 1").toString());
+        client.expect("AUTH fx secret-of-fx", "+OK");
+
+        Stream.of("GET a", "GET fx", "GET rates", "GET FX:1", "TTL a", "EXPIRE a 1", "SET a 2", "MGET fx:1 a", "MSET fx:1 1 a 2",
+            "DEL fx:1 a", "EXISTS fx:1 a", "KEYS *", "KEYS fx*", "KEYS rate*", "KEYS [af]x:*", "SCAN 0", "SCAN 0 COUNT match",
+            "SCAN 0 MATCH fx:* MATCH *", "DBSIZE", "FLUSHALL", "FLUSHDB", "XADD ticks * data 1", "XPRODUCER ticks", "XLEN ticks",
+            "XRANGE ticks - +", "XINFO STREAM ticks", "XREAD COUNT 1 STREAMS empty ticks 0 0", "WATCH fx:1 a")
+            .forEach((command) -> client.expectError(command, "NOPERM"));
+        client.pipeline("UNWATCH", "MULTI", "SET fx:1 1", "SET a 2");
+        client.expectError("EXEC", "EXECABORT");
+        client.expect("EXISTS fx:1", ":0");
+        assertEquals(trader.run("GET fx").toString(), trader.run("GET a").toString());
+
+        Stream.of("MSET fx:1 a rate a", "GET rate", "KEYS fx:*", "SCAN 0 MATCH fx:1* COUNT 5", "XLEN empty", "PING",
+            "XREAD STREAMS empty 0").forEach((command) -> assertTrue(!client.run(command).isError(), command));
+
+        replace(users, others + "fx read-write:rate secret-of-fx\n");
+        client.expectClose();
+        trader.expect("PING", "+PONG");
+    }
+
+    @Test
     void shouldApplyAChangedPasswordFile() throws IOException
     {
         final RedisGateway gateway = startWithUsers();

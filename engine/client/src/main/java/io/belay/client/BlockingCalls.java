@@ -179,6 +179,8 @@ final class BlockingCalls
                 "' does not own market '" + name + "'; " + (ownerName.isEmpty() ? "the owner is unknown" :
                 OwnerLocator.unreachableOwnerMessage(name, ownerName, isRemote)));
             case CLIENT_REPLACED -> throw new BelayException(BelayException.Code.REPLACED, OwnerLocator.replacedMessage(name));
+            case FORBIDDEN ->
+                throw new BelayException(BelayException.Code.REFUSED, OwnerLocator.forbiddenMessage(nodeName, name));
             default -> throw new BelayException(BelayException.Code.REFUSED,
                 "node '" + nodeName + "' refuses market '" + name + "': " + code);
         }

@@ -375,6 +375,10 @@ final class OwnerLocator
         {
             location.fence(BelayException.Code.REPLACED, replacedMessage(market.name()));
         }
+        else if (RefusalCode.FORBIDDEN == code && (null == location.session() || location.isAt(session)))
+        {
+            location.fence(BelayException.Code.REFUSED, forbiddenMessage(session.nodeName(), market.name()));
+        }
         else if (RefusalCode.NOT_OWNER == code)
         {
             location.onOwnerReported(ownerName, epoch);
@@ -385,5 +389,11 @@ final class OwnerLocator
         }
 
         return false;
+    }
+
+    static String forbiddenMessage(final String nodeName, final String market)
+    {
+        return "permission denied: at node '" + nodeName + "', this client's secret does not include market '" + market +
+            "'. Add it to the secret's line in the secret file of every server, and connect again";
     }
 }

@@ -69,10 +69,12 @@ public enum RefusalCode
      * buffer does not. With UNKNOWN, an earlier attempt is in doubt, and retrying cannot resolve it.
      */
     SEQUENCE_USED(18),
+    /** The client's secret is limited to other markets. */
+    FORBIDDEN(19),
     /** A newer node sent a code that this version of the client does not know. */
     UNRECOGNIZED(-1);
 
-    private static final RefusalCode[] BY_WIRE_VALUE = new RefusalCode[19];
+    private static final RefusalCode[] BY_WIRE_VALUE = new RefusalCode[20];
 
     private final int wireValue;
 

@@ -18,6 +18,7 @@ import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
 import io.belay.support.api.PublicApi;
 import io.belay.support.internal.JdkAccess;
+import io.belay.support.internal.NamePatterns;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.internal.DevLookup;
@@ -535,6 +536,9 @@ public final class BelayReader implements AutoCloseable
         boolean isLiveOnly;
         /** Whether control entries are delivered too, and the entry at each market's start position is delivered again. */
         boolean isWholeEntries;
+        /** For a server's reader: the name of its client's secret, or empty; and the markets which that secret includes. */
+        String owner = "";
+        NamePatterns permittedMarkets = NamePatterns.ALL;
         boolean isPolled;
         /** The calling thread's sleeper if the reader is an {@link AgentReader}; otherwise null. */
         Sleeper sleeper;
@@ -563,6 +567,8 @@ public final class BelayReader implements AutoCloseable
             name = other.name;
             isLiveOnly = other.isLiveOnly;
             isWholeEntries = other.isWholeEntries;
+            owner = other.owner;
+            permittedMarkets = other.permittedMarkets;
             isPolled = other.isPolled;
             archive = other.archive;
             shownPositions = other.shownPositions;

@@ -15,6 +15,7 @@ import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
 import org.agrona.BitUtil;
@@ -53,7 +54,8 @@ public final class FrameServer implements AutoCloseable
         this.sleeper = sleeper;
         idle = LocalFrames.idleStrategy(sleeper);
         final Streams thread = streams.ofThread(sleeper);
-        final InboundStream requests = thread.inbound(Channels.udp(listen), RemoteLink.REQUEST_STREAM_ID, SourceListener.NONE);
+        final InboundStream requests =
+            thread.inbound(SenderNames.enforcing(Channels.udp(listen)), RemoteLink.REQUEST_STREAM_ID, SourceListener.NONE);
         endpoint = streams.endpointOf(requests);
         lock = lock(Path.of(streams.directoryName()), endpoint);
         server = new ReadServer(
@@ -66,7 +68,39 @@ public final class FrameServer implements AutoCloseable
             errors);
         server.serveSnapshots((market) -> OpenSnapshot.atLocalNode(context, market));
         server.onReaderAtOtherServer((name, positions) ->
-            ReaderStatusWriter.publishAtOtherServer(Path.of(streams.directoryName()), name, positions));
+            ReaderStatusWriter.publishAtOtherServer(Path.of(streams.directoryName()), name, requests.senderName(), positions));
+        server.recordedOwners((name) -> ownerOf(Path.of(streams.directoryName()), name));
+    }
+
+    /** The names of a node's own services are taken even before those have started: retention relies on their positions. */
+    static String ownerOf(final Path directory, final String name)
+    {
+        final String recorded = ObservedReader.ownerOf(directory.resolve(ReaderStatusFile.nameOf(name)));
+
+        return null == recorded && isOfService(directory, name) ? "" : recorded;
+    }
+
+    /** Backups read as {@code files-NODE}, stores as {@code kv-STORE-NODE}, and state machines as {@code MARKET@NODE}. */
+    private static boolean isOfService(final Path directory, final String name)
+    {
+        if (!name.startsWith("files-") && !name.startsWith("kv-") && !name.contains("@"))
+        {
+            return false;
+        }
+
+        try
+        {
+            final List<LiveLog> logs = new LocalNodes(directory, null, List.of(), null).logs();
+            final boolean isOfNode = logs.stream().map(LiveLog::nodeName).anyMatch((node) -> name.equals("files-" + node) ||
+                name.endsWith("@" + node) || (name.startsWith("kv-") && name.endsWith("-" + node)));
+            logs.forEach(LiveLog::unmap);
+
+            return isOfNode;
+        }
+        catch (final ReaderException ex)
+        {
+            return false; // The driver is gone, so no position can be recorded.
+        }
     }
 
     /** Returns the name of the file that the server at a port locks in the media driver's directory. */

@@ -142,13 +142,19 @@ final class LocalFrames implements FrameSource
         {
             final int row = live.row(i);
             final String market = live.marketName(row);
-            if (context.markets.isEmpty() || context.markets.contains(market))
+            if (context.markets.isEmpty() ? context.permittedMarkets.matches(market) : context.markets.contains(market))
             {
                 begin(row, market, known.get(market));
                 requestWakeUps(row);
                 lease = chosen.readLease(i);
                 committedPosition = () -> chosen.committedPosition(row);
             }
+        }
+
+        if (0 == frames.marketCount() && context.permittedMarkets.isLimited())
+        {
+            throw new ReaderException(ReaderException.Code.REFUSED, "permission denied: this client's secret is limited to " +
+                "the markets " + context.permittedMarkets + ", and node '" + nodeName + "' has none of them");
         }
 
         frames.follow(log);
@@ -159,7 +165,8 @@ final class LocalFrames implements FrameSource
         }
 
         CloseHelper.close(row);
-        row = ReaderStatusWriter.create(nodes.driverDirectory(), context.name, live.nodeId(), frames.marketCount());
+        row = ReaderStatusWriter.create(
+            nodes.driverDirectory(), context.name, context.owner, live.nodeId(), frames.marketCount());
         row.reconnects(reconnectCount);
         row.needsControlEntries(context.isWholeEntries);
         isAheadPublished = false;

@@ -238,6 +238,24 @@ public record ObservedReader(
         }
     }
 
+    /**
+     * Returns the name of the client's secret whose reader has written a status file, or null if there is no such file. It is
+     * empty for any other reader, and if the file cannot be read.
+     */
+    static String ownerOf(final Path file)
+    {
+        try
+        {
+            final UnsafeBuffer header = read(file, 0);
+
+            return null == header ? null : ReaderStatusFile.owner(header);
+        }
+        catch (final IOException ex)
+        {
+            return ex instanceof NoSuchFileException ? null : "";
+        }
+    }
+
     /** Returns the time since a status file was last updated, or {@link Long#MAX_VALUE} if the file cannot be read. */
     static long silentNs(final Path file)
     {

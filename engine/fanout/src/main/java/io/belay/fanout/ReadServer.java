@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 import io.belay.sbe.reader.BooleanType;
@@ -17,12 +18,14 @@ import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.reader.ReadSnapshotRequestDecoder;
 import io.belay.support.api.Internal;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SessionTable;
 import io.belay.transport.internal.ClientShares;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
@@ -69,6 +72,7 @@ public final class ReadServer implements Agent
     private long reportedSession;
     private List<ReadPosition> reportedPositions = List.of();
     private BiConsumer<String, Map<String, ReadPosition>> otherServerHandler = (name, positions) -> {};
+    private UnaryOperator<String> recordedOwners = (name) -> null;
     /** Null if the server offers no snapshots. */
     private Function<String, OpenSnapshot> snapshots;
 
@@ -115,6 +119,12 @@ public final class ReadServer implements Agent
     void onReaderAtOtherServer(final BiConsumer<String, Map<String, ReadPosition>> handler)
     {
         otherServerHandler = handler;
+    }
+
+    /** Sets the function that returns the owner of a reader's recorded position, or null if there is none. */
+    void recordedOwners(final UnaryOperator<String> owners)
+    {
+        recordedOwners = owners;
     }
 
     /** Offers snapshots to readers. The function opens a market's newest snapshot, or returns null if there is none. */
@@ -203,7 +213,14 @@ public final class ReadServer implements Agent
         if (null != session && null != snapshots)
         {
             final String market = request.market();
-            session.onSnapshotRequest(() -> snapshots.apply(market));
+            if (session.markets.matches(market))
+            {
+                session.onSnapshotRequest(() -> snapshots.apply(market));
+            }
+            else
+            {
+                session.end(ReadCode.BAD_REQUEST, SenderNames.refusal(market, session.markets), clock.nanoTime());
+            }
         }
     }
 
@@ -213,7 +230,7 @@ public final class ReadServer implements Agent
         final List<ReadPosition> positions = new ArrayList<>();
         message.places()
             .forEach((position) -> positions.add(new ReadPosition(0, position.position(), position.txid(), position.hlc())));
-        final String name = message.name();
+        final String name = 0 == session ? recordedName(message.name()) : message.name();
         final byte[] lines = new byte[message.marketsLength()];
         message.getMarkets(lines, 0, lines.length);
         final List<String> markets = MarketNameListCodec.decode(lines);
@@ -222,7 +239,8 @@ public final class ReadServer implements Agent
             reportedSession = session;
             reportedPositions = positions;
         }
-        else if (markets.size() == positions.size() && sessionsNamed(name).isEmpty())
+        else if (markets.size() == positions.size() && sessionsNamed(name).isEmpty() &&
+            markets.stream().allMatch(NamePatterns.of(requests.senderMarkets())::matches))
         {
             final Map<String, ReadPosition> byMarket = new HashMap<>();
             for (int i = 0; i < positions.size(); i++)
@@ -238,6 +256,36 @@ public final class ReadServer implements Agent
     private long hlc(final long session, final int index)
     {
         return session == reportedSession && index < reportedPositions.size() ? reportedPositions.get(index).hlc() : 0;
+    }
+
+    /**
+     * Returns the name under which the position of the current message's sender is recorded. If the sender has a client's secret
+     * and the name is another holder's, it is {@code NAME/SECRET}. The reader thus works, and changes nothing of the other one.
+     */
+    private String recordedName(final String name)
+    {
+        final String owner = requests.senderName();
+        String candidate = name;
+        while (!name.isEmpty() && !owner.isEmpty())
+        {
+            final String holder = ownerOf(candidate);
+            final String qualified = candidate + '/' + owner;
+            if (null == holder ? !owner.equals(ownerOf(qualified)) : ReaderStatusWriter.mayReplace(owner, candidate, holder))
+            {
+                break;
+            }
+
+            candidate = qualified;
+        }
+
+        return candidate;
+    }
+
+    private String ownerOf(final String name)
+    {
+        final String recorded = recordedOwners.apply(name);
+
+        return null != recorded ? recorded : sessionsNamed(name).stream().map((session) -> session.owner).findAny().orElse(null);
     }
 
     private List<ReadSession> sessionsNamed(final String name)
@@ -268,18 +316,19 @@ public final class ReadServer implements Agent
         }
 
         final String endpoint = request.endpoint();
-        final String name = request.name();
-        context.name(name);
+        context.name(recordedName(request.name()));
+        context.owner = requests.senderName();
+        context.permittedMarkets = NamePatterns.of(requests.senderMarkets());
         final byte[] lines = new byte[request.marketsLength()];
         request.getMarkets(lines, 0, lines.length);
         final ReadSession earlier = sessions.find(endpoint);
-        if (null != earlier)
+        if (null != earlier && (context.owner.isEmpty() || context.owner.equals(earlier.owner)))
         {
             sessions.remove(earlier); // The reader has started a new session, and ignores the old one.
         }
 
         final ReadSession session = sessions.open(
-            id, endpoint, false, nowNs, (to) -> new ReadSession(name, streams.open(to, messageLength), errors, nowNs));
+            id, endpoint, false, nowNs, (to) -> new ReadSession(context, streams.open(to, messageLength), errors, nowNs));
         if (null != session)
         {
             begin(session, context, isAll, MarketNameListCodec.decode(lines), positions, nowNs);
@@ -306,6 +355,14 @@ public final class ReadServer implements Agent
             session.end(ReadCode.BAD_REQUEST, "the request has " + names.size() + " markets but " + positions.size() +
                 " positions",
                 nowNs);
+
+            return;
+        }
+
+        final String forbidden = names.stream().filter((market) -> !session.markets.matches(market)).findAny().orElse(null);
+        if (null != forbidden)
+        {
+            session.end(ReadCode.BAD_REQUEST, SenderNames.refusal(forbidden, session.markets), nowNs);
 
             return;
         }

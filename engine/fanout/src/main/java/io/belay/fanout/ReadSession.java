@@ -11,6 +11,7 @@ import io.belay.sbe.reader.ReadEndEncoder;
 import io.belay.sbe.reader.ReadFeaturesEncoder;
 import io.belay.sbe.reader.ReadLagEncoder;
 import io.belay.sbe.reader.ReadStartEncoder;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerSession;
 import io.belay.transport.TransportException;
@@ -28,7 +29,11 @@ final class ReadSession extends ServerSession
     private static final int BATCH = 256;
     private static final long END_TIMEOUT_NS = 2_000_000_000L;
 
+    /** The name under which the reader's position is recorded. */
     final String name;
+    /** The name of the client's secret; empty if the client is trusted. */
+    final String owner;
+    final NamePatterns markets;
     private final FrameHandler handler = this::send;
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer(256);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -52,10 +57,12 @@ final class ReadSession extends ServerSession
     private String endText;
     private long endNs;
 
-    ReadSession(final String name, final OutboundStream stream, final ErrorHandler errors, final long nowNs)
+    ReadSession(final BelayReader.Context reader, final OutboundStream stream, final ErrorHandler errors, final long nowNs)
     {
         super(stream);
-        this.name = name;
+        name = reader.name;
+        owner = reader.owner;
+        markets = reader.permittedMarkets;
         this.errors = errors;
         heartbeatNs = nowNs;
     }

@@ -56,6 +56,10 @@ final class ReaderStatusFile
     static final byte NEEDS_LAST_ENTRY = 0;
     static final byte NEEDS_NEXT_FRAME = 1;
     static final byte NEEDS_NEXT_ENTRY = 2;
+    /** A byte with the length of the owner's name, which is the name of a client's secret. Versions up to 0.3.0 leave it 0. */
+    static final int OWNER_LENGTH_OFFSET = 98;
+    /** The owner's name takes the end of the error's field. */
+    static final int OWNER_OFFSET = HEADER_LENGTH - 32;
     static final int NAME_OFFSET = 128;
     static final int ERROR_OFFSET = 384;
 
@@ -123,6 +127,19 @@ final class ReaderStatusFile
     static long checksum(final long marketId, final long position, final long txid)
     {
         return ~(marketId + 31 * (position + 31 * txid));
+    }
+
+    static void putOwner(final UnsafeBuffer buffer, final String owner)
+    {
+        final int length = Math.min(owner.length(), HEADER_LENGTH - OWNER_OFFSET);
+        buffer.putStringWithoutLengthAscii(OWNER_OFFSET, owner, 0, length);
+        buffer.putByte(OWNER_LENGTH_OFFSET, (byte)length);
+    }
+
+    static String owner(final UnsafeBuffer buffer)
+    {
+        return buffer.getStringWithoutLengthAscii(
+            OWNER_OFFSET, Math.min(Byte.toUnsignedInt(buffer.getByte(OWNER_LENGTH_OFFSET)), HEADER_LENGTH - OWNER_OFFSET));
     }
 
     /** Writes a text, truncated to fit its field. */

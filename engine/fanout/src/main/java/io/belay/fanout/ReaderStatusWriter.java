@@ -15,7 +15,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.lock.LivenessLocks;
@@ -32,7 +34,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ReaderStatusWriter implements AutoCloseable
 {
-    /** The number of named readers above which the files of dead ones are deleted. It exceeds a server's limit of readers. */
+    /**
+     * The number of named readers above which the files of dead ones are deleted. It exceeds a server's limit of readers. It
+     * applies to each owner, so that no client can displace the files of others.
+     */
     static final int NAMES_MAX = 2 * ReadServer.SESSIONS_MAX;
     private static final long RATE_NS = 1_000_000_000L;
     /** How long to wait for the lock, which an observer holds briefly while it checks whether the reader is alive. */
@@ -68,6 +73,17 @@ final class ReaderStatusWriter implements AutoCloseable
      */
     static ReaderStatusWriter create(final Path directory, final String name, final int nodeId, final int marketCount)
     {
+        return create(directory, name, "", nodeId, marketCount);
+    }
+
+    /**
+     * Creates the status file for a reader of a server.
+     *
+     * @param owner the name of the client's secret, which may replace only its own files; empty if the client is trusted.
+     */
+    static ReaderStatusWriter create(
+        final Path directory, final String name, final String owner, final int nodeId, final int marketCount)
+    {
         final Path file = directory.resolve(ReaderStatusFile.nameOf(name));
         final int length = ReaderStatusFile.length(marketCount);
         LivenessLocks.LockedFile lock = null;
@@ -76,6 +92,14 @@ final class ReaderStatusWriter implements AutoCloseable
         {
             cleanQuietly(directory);
             lock = ReaderStatusFile.LOCKS.tryLock(lockOf(file), LOCK_TIMEOUT_NS);
+            final String earlierOwner = null == lock || owner.isEmpty() ? null : ObservedReader.ownerOf(file);
+            if (null != earlierOwner && !mayReplace(owner, name, earlierOwner))
+            {
+                CloseHelper.quietClose(lock);
+                throw new ReaderException(ReaderException.Code.REPLACED, "another reader has taken the name '" + name +
+                    "' on the server's machine: give each reader a unique name");
+            }
+
             if (null == lock)
             {
                 throw new ReaderException(ReaderException.Code.REFUSED, "a reader named '" + name + "' is already running on " +
@@ -97,8 +121,18 @@ final class ReaderStatusWriter implements AutoCloseable
         buffer.putByte(ReaderStatusFile.READS_BATCHES_OFFSET, ReaderStatusFile.READS_REUSED_FILES);
         buffer.putByte(ReaderStatusFile.NEEDS_OFFSET, ReaderStatusFile.NEEDS_NEXT_FRAME);
         ReaderStatusFile.putText(buffer, ReaderStatusFile.NAME_OFFSET, ReaderStatusFile.ERROR_OFFSET, name);
+        ReaderStatusFile.putOwner(buffer, owner);
 
         return new ReaderStatusWriter(file, lock, buffer, name);
+    }
+
+    /**
+     * Returns whether a client may replace the position that is recorded under a name. A secret that is named like a trusted
+     * reader succeeds it, so that a reader keeps its position when it gets a secret of its own.
+     */
+    static boolean mayReplace(final String owner, final String name, final String earlierOwner)
+    {
+        return owner.equals(earlierOwner) || (earlierOwner.isEmpty() && owner.equals(name));
     }
 
     void needsControlEntries(final boolean isNeeded)
@@ -133,9 +167,11 @@ final class ReaderStatusWriter implements AutoCloseable
      *
      * @param directory the media driver's directory.
      * @param name      the reader's name.
-     * @param positions    the reader's last handled frame in each market.
+     * @param owner     the name of the client's secret, or empty.
+     * @param positions the reader's last handled frame in each market.
      */
-    static void publishAtOtherServer(final Path directory, final String name, final Map<String, ReadPosition> positions)
+    static void publishAtOtherServer(
+        final Path directory, final String name, final String owner, final Map<String, ReadPosition> positions)
     {
         try
         {
@@ -143,7 +179,7 @@ final class ReaderStatusWriter implements AutoCloseable
                 .filter((reader) -> !name.isEmpty() && name.equals(reader.name()) && !reader.isAlive()).toList();
             if (!dead.isEmpty())
             {
-                publishAtOtherServer(create(directory, name, (int)dead.get(0).nodeId(), positions.size()), positions);
+                publishAtOtherServer(create(directory, name, owner, (int)dead.get(0).nodeId(), positions.size()), positions);
             }
         }
         catch (final IOException | ReaderException ignore)
@@ -209,6 +245,18 @@ final class ReaderStatusWriter implements AutoCloseable
             }
         }
 
+        if (named.size() > NAMES_MAX)
+        {
+            for (final List<Path> ofOwner : named.stream()
+                .collect(Collectors.groupingBy((file) -> Objects.toString(ObservedReader.ownerOf(file), ""))).values())
+            {
+                removeSurplus(new ArrayList<>(ofOwner));
+            }
+        }
+    }
+
+    private static void removeSurplus(final List<Path> named) throws IOException
+    {
         if (named.size() > NAMES_MAX)
         {
             final Map<Path, Long> silentNs = new HashMap<>();
@@ -320,7 +368,7 @@ final class ReaderStatusWriter implements AutoCloseable
 
     void error(final String text)
     {
-        ReaderStatusFile.putText(buffer, ReaderStatusFile.ERROR_OFFSET, ReaderStatusFile.HEADER_LENGTH, text);
+        ReaderStatusFile.putText(buffer, ReaderStatusFile.ERROR_OFFSET, ReaderStatusFile.OWNER_OFFSET, text);
     }
 
     @Override

@@ -132,17 +132,17 @@ class ReaderStatusWriterTest
     void shouldShowPositionOfStoppedReader() throws IOException
     {
         final Map<String, ReadPosition> places = Map.of("BTC-USD", new ReadPosition(1 << 16, 9, 8, 1L << 16));
-        ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+        ReaderStatusWriter.publishAtOtherServer(directory, "risk", "", places);
         assertEquals(List.of(), ObservedReader.in(directory), "it was never here");
 
         try (ReaderStatusWriter risk = take("risk", 3))
         {
-            ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+            ReaderStatusWriter.publishAtOtherServer(directory, "risk", "", places);
             risk.reconnects(1);
             assertEquals(3, seen("risk").markets().get(0).position(), "it is here");
         }
 
-        ReaderStatusWriter.publishAtOtherServer(directory, "risk", places);
+        ReaderStatusWriter.publishAtOtherServer(directory, "risk", "", places);
         assertEquals(List.of(new ObservedReader.Market(MarketId.of("BTC-USD"), 9, 8)), seen("risk").markets());
         assertEquals("reads at another server", seen("risk").error());
         assertEquals(NODE, seen("risk").nodeId());
@@ -204,5 +204,45 @@ class ReaderStatusWriterTest
         assertEquals(2 * (ReaderStatusWriter.NAMES_MAX + 1), files().size(), "the last reader was added after the cleanup");
         assertEquals(1, seen("first").markets().size(), "a live reader is kept");
         assertTrue(ObservedReader.in(directory).stream().noneMatch((reader) -> "reader0".equals(reader.name())));
+    }
+
+    private void record(final String name, final String owner, final long position)
+    {
+        try (ReaderStatusWriter row = ReaderStatusWriter.create(directory, name, owner, NODE, 1))
+        {
+            row.market(0, 5, position, position);
+            row.error("e".repeat(ReaderStatusFile.HEADER_LENGTH));
+            row.heartbeat(System.nanoTime(), true, 0);
+            row.publish();
+        }
+    }
+
+    @Test
+    void shouldLetNoOtherClientMoveOrDisplaceAPosition() throws IOException
+    {
+        final Map<String, ReadPosition> places = Map.of("BTC-USD", new ReadPosition(1 << 16, 9, 8, 1L << 16));
+        final String owner = "d".repeat(31);
+        record("risk", owner, 3);
+        record("audit", "", 3);
+        for (final String name : List.of("risk", "audit"))
+        {
+            assertThrows(ReaderException.class, () -> record(name, "other", 9));
+            ReaderStatusWriter.publishAtOtherServer(directory, name, "other", places);
+        }
+
+        record("other", "other", 9);
+        for (int i = 0; i < ReaderStatusWriter.NAMES_MAX + 3; i++)
+        {
+            Files.copy(directory.resolve(ReaderStatusFile.nameOf("other")),
+                directory.resolve(ReaderStatusFile.nameOf("other-" + i)));
+        }
+
+        record("last", "other", 9);
+        assertEquals(ReaderStatusWriter.NAMES_MAX + 3, ObservedReader.in(directory).size());
+        assertEquals(3, seen("risk").markets().get(0).position());
+        assertEquals(3, seen("audit").markets().get(0).position());
+
+        ReaderStatusWriter.publishAtOtherServer(directory, "risk", owner, places);
+        assertEquals(9, seen("risk").markets().get(0).position(), "its owner has moved to another server");
     }
 }

@@ -19,7 +19,7 @@ import io.belay.sbe.files.PullKind;
 import static java.lang.System.Logger.Level.WARNING;
 
 /** Serves published files, the announcement log, and a cold tier that is stored in a directory to peers. */
-final class FileServerSession implements SupervisedWorker.Session
+final class FileServerSession implements SupervisedWorker.Session, FileServer.Source
 {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -44,7 +44,7 @@ final class FileServerSession implements SupervisedWorker.Session
         try (PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.logger().log(WARNING, error.getMessage())))
         {
             final FileServer server =
-                streams.listen(config.address(), config.mtuBytes(), this::open, rateLimiter, worker.logger());
+                streams.listen(config.address(), config.mtuBytes(), this, rateLimiter, worker.logger());
             try
             {
                 worker.onHealthy();
@@ -60,7 +60,16 @@ final class FileServerSession implements SupervisedWorker.Session
         }
     }
 
-    private ServedContent open(final RequestedContent requestedContent) throws IOException
+    /** The cold tier has the data of all markets. */
+    @Override
+    public String marketOf(final RequestedContent requestedContent)
+    {
+        return PullKind.FILE == requestedContent.kind() || PullKind.ANNOUNCEMENTS == requestedContent.kind() ?
+            config.market() : null;
+    }
+
+    @Override
+    public ServedContent open(final RequestedContent requestedContent) throws IOException
     {
         if (PullKind.FILE == requestedContent.kind())
         {

@@ -238,6 +238,7 @@ public final class OwnerAgent implements Agent
         remoteAppendStream = opener.apply(new ClientSources(true));
         if (null != remoteAppendStream)
         {
+            sessions.senderMarkets(remoteAppendStream::senderMarkets);
             sessions.remoteStreams(responseStreams);
             clientAdapter.acceptRemoteClients();
         }

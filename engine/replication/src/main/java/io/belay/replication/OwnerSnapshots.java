@@ -12,8 +12,13 @@ import io.belay.replication.snapshot.SnapshotUploadQueues;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.OwnerMarkets;
 import io.belay.sbe.client.MessageHeaderDecoder;
+import io.belay.sbe.client.MessageHeaderEncoder;
+import io.belay.sbe.client.SnapshotCode;
+import io.belay.sbe.client.SnapshotPutAnswerEncoder;
 import io.belay.sbe.client.SnapshotPutDecoder;
+import io.belay.transport.internal.SenderNames;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -33,6 +38,9 @@ final class OwnerSnapshots
     private final SnapshotUploadQueues.ReplyHandler onReply = this::onReply;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotPutDecoder put = new SnapshotPutDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final SnapshotPutAnswerEncoder refusal = new SnapshotPutAnswerEncoder();
+    private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer();
 
     OwnerSnapshots(
         final OwnerMarkets markets,
@@ -57,12 +65,30 @@ final class OwnerSnapshots
     {
         put.wrapAndApplyHeader(buffer, offset, header);
         final OwnerMarket market = markets.get(put.marketId());
+        final ClientSession session = sessions.get(put.clientSession());
+        if (null != session && session.markets().isLimited() && (null == market || !session.markets().matches(market.name())))
+        {
+            refuse(session, market);
+
+            return;
+        }
+
         if (null != market)
         {
             market.sharedStateWriter().commit(market.log().committedTxid());
         }
 
         uploadQueues.onPut(buffer, offset, length);
+    }
+
+    /** A response that meets back pressure is dropped, because the client sends its chunk again. */
+    private void refuse(final ClientSession session, final OwnerMarket market)
+    {
+        refusal.wrapAndApplyHeader(staging, 0, headerEncoder)
+            .code(null == market ? SnapshotCode.UNKNOWN_MARKET : SnapshotCode.FAILED)
+            .correlationId(put.correlationId()).marketId(put.marketId()).txid(put.txid()).nextOffset(0)
+            .text(null == market ? "" : SenderNames.refusal(market.name(), session.markets()));
+        session.stream.offer(staging, 0, refusal.limit());
     }
 
     int work()

@@ -22,6 +22,8 @@ final class GatewayConnection extends ServerSession
     Sender sender;
     long announcedSession;
     long announcedIgnoredTxid;
+    /** Whether the gateway's secret is limited to other markets. It then gets statuses, but never has a session. */
+    boolean isForbidden;
     boolean wantsReplies;
     boolean hasSentSessionHello;
     boolean isStatusPending;

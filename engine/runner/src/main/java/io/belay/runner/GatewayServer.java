@@ -13,6 +13,7 @@ import io.belay.sbe.runner.RunnerSessionHelloDecoder;
 import io.belay.sbe.runner.RunnerSessionStatusEncoder;
 import io.belay.sbe.runner.RunnerStatusEncoder;
 import io.belay.sbe.runner.SessionCode;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
@@ -40,6 +41,7 @@ final class GatewayServer implements AutoCloseable
     private static final long SWEEP_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicatedState state;
+    private final String market;
     private final Host host;
     private final long instance;
     private final QueryServer queries;
@@ -61,6 +63,7 @@ final class GatewayServer implements AutoCloseable
     private final RunnerOrderedReplyEncoder orderedReply = new RunnerOrderedReplyEncoder();
     private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
     private final ExpandableArrayBuffer envelope = new ExpandableArrayBuffer();
+    private InboundStream polled;
     private Role announcedRole = Role.RECOVERING;
     private long announcedTerm;
     private long changeCount;
@@ -86,8 +89,14 @@ final class GatewayServer implements AutoCloseable
     }
 
     GatewayServer(
-        final ReplicatedState state, final Host host, final QueryServer queries, final long instance, final long startNs)
+        final ReplicatedState state,
+        final String market,
+        final Host host,
+        final QueryServer queries,
+        final long instance,
+        final long startNs)
     {
+        this.market = market;
         this.state = state;
         this.queries = queries;
         this.host = host;
@@ -99,6 +108,7 @@ final class GatewayServer implements AutoCloseable
     int poll(final InboundStream hellos, final boolean isLocal, final long timeNs)
     {
         nowNs = timeNs;
+        polled = hellos;
 
         return hellos.poll(isLocal ? onLocal : onRemote, HELLOS_MAX);
     }
@@ -160,7 +170,8 @@ final class GatewayServer implements AutoCloseable
         {
             final GatewayConnection connection =
                 new GatewayConnection(host.openReplies(valid, streamId), name, gatewayInstance, sourceId, isLocal);
-            connection.sender = state.gateways.find(connection.key);
+            connection.isForbidden = !isLocal && !NamePatterns.of(polled.senderMarkets()).matches(market);
+            connection.sender = senderOf(connection);
             connection.connectedNs = nowNs;
 
             return connection;
@@ -189,6 +200,11 @@ final class GatewayServer implements AutoCloseable
         }
     }
 
+    private Sender senderOf(final GatewayConnection connection)
+    {
+        return connection.isForbidden ? null : state.gateways.find(connection.key);
+    }
+
     /** Sends the statuses that are due and, as the primary, the replies and messages. Returns the number of the latter two. */
     int respond(final Role role, final long timeNs)
     {
@@ -203,7 +219,7 @@ final class GatewayServer implements AutoCloseable
         for (int i = 0; i < connections.size(); i++)
         {
             final GatewayConnection connection = connections.get(i);
-            final Sender sender = haveGatewaysChanged ? state.gateways.find(connection.key) : connection.sender;
+            final Sender sender = haveGatewaysChanged ? senderOf(connection) : connection.sender;
             connection.sender = sender;
             connection.isStatusPending |= hasChanged ||
                 connection.announcedSession != (null == sender ? 0 : sender.session.id()) ||

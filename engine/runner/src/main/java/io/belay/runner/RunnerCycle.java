@@ -143,7 +143,7 @@ final class RunnerCycle implements FrameApplier.Listener
         onFrame = this::onFrame;
         follower = new LogFollower(() -> host.openReader(state.readPosition()), nowNs);
         queries = new QueryServer(state, machine, follower, log, instance, config.usesReadLease);
-        server = new GatewayServer(state, host, queries, instance, nowNs);
+        server = new GatewayServer(state, config.market, host, queries, instance, nowNs);
         clock = new ClockMeasurement(state);
         storedOutputs = new StoredOutputs(state);
         duties = new PrimaryDuties(config, state, applier, log, clock, instance);

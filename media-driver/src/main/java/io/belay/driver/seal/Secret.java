@@ -26,6 +26,7 @@ public final class Secret
     private final int id;
     private final Role role;
     private final String name;
+    private final String markets;
     private final String label;
     private final long holder;
 
@@ -52,6 +53,27 @@ public final class Secret
      */
     public Secret(final byte[] bytes, final String cluster, final Role role, final String name)
     {
+        this(bytes, cluster, role, name, "");
+    }
+
+    /**
+     * Creates a secret whose role may be limited to some markets.
+     *
+     * @param bytes   the key material, which is copied.
+     * @param cluster the cluster name, which is an input to key derivation and may be empty.
+     * @param role    the role, or null if the line has none.
+     * @param name    the name of the client or machine that holds the secret; may be empty.
+     * @param markets see {@link #markets()}.
+     * @throws IllegalArgumentException if there is a limit, but the role is not a client's.
+     */
+    public Secret(final byte[] bytes, final String cluster, final Role role, final String name, final String markets)
+    {
+        if (!markets.isEmpty() && (null == role || Role.NODE == role))
+        {
+            throw new IllegalArgumentException("only the roles read and append can be limited to markets");
+        }
+
+        this.markets = markets;
         this.bytes = bytes.clone();
         this.cluster = cluster;
         id = new BigInteger(1, derive(0, "id", ID_LENGTH)).intValue();
@@ -80,6 +102,15 @@ public final class Secret
     public String name()
     {
         return name;
+    }
+
+    /**
+     * Returns the markets to which the role is limited: names, and prefixes that end with {@code *}, separated by commas. It is
+     * empty if there is no limit.
+     */
+    public String markets()
+    {
+        return markets;
     }
 
     /** Returns whether this is a client's secret, that is, whether its role is less than {@link Role#NODE}. */
@@ -133,6 +164,6 @@ public final class Secret
     @Override
     public String toString()
     {
-        return label.isEmpty() ? nameOf(id) : nameOf(id) + " (" + label + ")";
+        return label.isEmpty() ? nameOf(id) : nameOf(id) + " (" + label + (markets.isEmpty() ? "" : ", only " + markets) + ")";
     }
 }

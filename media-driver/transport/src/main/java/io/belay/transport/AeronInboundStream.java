@@ -36,7 +36,7 @@ final class AeronInboundStream implements InboundStream
     private final Sleeper sleeper;
     private final Aeron aeron;
     /** By the correlation id of the image, which is never reused. */
-    private final Long2ObjectHashMap<String> senderNames = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<SenderNames.Sender> senderNames = new Long2ObjectHashMap<>();
     private final MessageAssembler assembler = new MessageAssembler(this::onMessage, this::onDiscarded, System::nanoTime);
     private final ControlledFragmentHandler fragments = this::onFragment;
 
@@ -164,19 +164,31 @@ final class AeronInboundStream implements InboundStream
     @Override
     public String senderName()
     {
-        String name = null == handler || null == image ? "" : senderNames.get(image.correlationId());
-        if (null == name)
+        return sender().name();
+    }
+
+    @Override
+    public String senderMarkets()
+    {
+        return sender().markets();
+    }
+
+    private SenderNames.Sender sender()
+    {
+        SenderNames.Sender sender =
+            null == handler || null == image ? SenderNames.Sender.TRUSTED : senderNames.get(image.correlationId());
+        if (null == sender)
         {
             if (senderNames.size() >= SENDER_NAMES_MAX)
             {
                 senderNames.clear();
             }
 
-            name = new SenderNames(aeron.context().aeronDirectory().toPath()).read(image.sessionId());
-            senderNames.put(image.correlationId(), name);
+            sender = new SenderNames(aeron.context().aeronDirectory().toPath()).read(image.sessionId());
+            senderNames.put(image.correlationId(), sender);
         }
 
-        return name;
+        return sender;
     }
 
     @Override

@@ -44,11 +44,23 @@ public interface InboundStream extends AutoCloseable
     }
 
     /**
-     * Returns the name of the secret with the role {@code append} that has authenticated the message that is being handled.
+     * Returns the name of the client's secret that has authenticated the message that is being handled, or its role if it has no
+     * name.
      *
-     * @return an empty string if the sender has any other secret, or none. Outside a handler of this stream, it is also empty.
+     * @return an empty string if the sender has a node's secret, or none. Outside a handler of this stream, it is also empty.
      */
     default String senderName()
+    {
+        return "";
+    }
+
+    /**
+     * Returns the markets to which the secret of {@link #senderName} is limited: names, and prefixes that end with {@code *},
+     * separated by commas. They stay the same for as long as the source is available.
+     *
+     * @return an empty string if there is no limit. Outside a handler of this stream, it is also empty.
+     */
+    default String senderMarkets()
     {
         return "";
     }

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.SenderNames;
 import org.agrona.ErrorHandler;
 
 /**
@@ -68,14 +69,15 @@ public final class ServiceStreams
     }
 
     /**
-     * Subscribes to the requests of clients on other machines.
+     * Subscribes to the requests of clients on other machines. The caller must enforce {@link InboundStream#senderMarkets}.
      *
      * @param address the host and port to listen at.
      */
     public static InboundStream listen(final Streams streams, final String address, final int requestStreamId)
     {
         return CachingNameResolver.openWithRetries(
-            () -> Connector.limitToShortRequests(streams.inbound(Channels.udp(address), requestStreamId, SourceListener.NONE)));
+            () -> Connector.limitToShortRequests(
+                streams.inbound(SenderNames.enforcing(Channels.udp(address)), requestStreamId, SourceListener.NONE)));
     }
 
     /**

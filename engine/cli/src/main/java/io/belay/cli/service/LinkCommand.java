@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         "",
         "Each line has the form [ROLE [NAME]] SECRET. The role 'read' may read markets, files and stores; 'append' may also " +
             "append; 'node', or no role, may do everything. Give a client only its own line. To revoke its access, remove that " +
-            "line on all servers.",
+            "line on all servers. A line that begins with 'markets LIST' has its role only in those markets.",
         "",
         "The first line is used to encrypt, and every line is accepted for decryption. The line 'plain' stands for unencrypted " +
             "traffic. Drivers reload the file within two seconds of a change.",
@@ -80,6 +80,11 @@ public final class LinkCommand implements Callable<Integer>
             description = "Name of the secret's holder, which appears in logs. Requires --role.")
         private String name;
 
+        @Option(names = "--markets", paramLabel = "LIST",
+            description = "Limits the role read or append to these markets: names, and prefixes that end with *, separated by " +
+                "commas, such as 'BTC-USD,fx/*' (default: all markets).")
+        private String markets;
+
         @Spec
         private CommandSpec spec;
 
@@ -109,7 +114,7 @@ public final class LinkCommand implements Callable<Integer>
 
         private String line()
         {
-            if (null == role && null == name)
+            if (null == role && null == name && null == markets)
             {
                 return SecretFile.newSecret();
             }
@@ -119,13 +124,16 @@ public final class LinkCommand implements Callable<Integer>
                 throw new ParameterException(spec.commandLine(), "--role must be node, append or read");
             }
 
+            final String holder = null == name ? "" : name;
             try
             {
-                return SecretFile.newLine(Role.of(role), null == name ? "" : name);
+                return null == markets ? SecretFile.newLine(Role.of(role), holder) :
+                    SecretFile.newLine(Role.of(role), holder, markets);
             }
             catch (final IllegalArgumentException ex)
             {
-                throw new ParameterException(spec.commandLine(), "--name is not valid: " + ex.getMessage(), ex);
+                throw new ParameterException(spec.commandLine(),
+                    (null == markets ? "--name" : "--name or --markets") + " is not valid: " + ex.getMessage(), ex);
             }
         }
 

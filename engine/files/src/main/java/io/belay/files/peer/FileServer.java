@@ -12,6 +12,7 @@ import io.belay.files.store.RateLimiter;
 import io.belay.sbe.files.MessageHeaderEncoder;
 import io.belay.sbe.files.PullCode;
 import io.belay.sbe.files.PullResponseEncoder;
+import io.belay.support.internal.NamePatterns;
 import io.belay.support.internal.log.Loggers;
 import io.belay.transfer.FileSender;
 import io.belay.transfer.FileTransfer;
@@ -22,6 +23,7 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
 import io.belay.transport.internal.ClientShares;
+import io.belay.transport.internal.SenderNames;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -60,6 +62,12 @@ public final class FileServer extends FileSender<PullRequest>
          * @throws NoSuchFileException if this machine does not have it.
          */
         ServedContent open(RequestedContent requestedContent) throws IOException;
+
+        /** Returns the market that a limited secret must include to get the content, or null if only an unlimited one may. */
+        default String marketOf(final RequestedContent requestedContent)
+        {
+            return null;
+        }
     }
 
     /**
@@ -127,7 +135,8 @@ public final class FileServer extends FileSender<PullRequest>
             sessions.remove(known);
         }
 
-        if (null != sessions.findOrOpen(request.endpoint(), nowNs, (endpoint) -> new Session(streams.apply(endpoint), sourceId)))
+        if (null != sessions.findOrOpen(request.endpoint(), nowNs,
+            (endpoint) -> new Session(streams.apply(endpoint), sourceId, NamePatterns.of(requests.senderMarkets()))))
         {
             onRequest(request, nowNs);
         }
@@ -164,10 +173,12 @@ public final class FileServer extends FileSender<PullRequest>
     private static final class Session extends ServerSession
     {
         private final int sourceId;
+        private final NamePatterns markets;
 
-        Session(final OutboundStream replies, final int sourceId)
+        Session(final OutboundStream replies, final int sourceId, final NamePatterns markets)
         {
             super(replies);
+            this.markets = markets;
             this.sourceId = sourceId;
         }
     }
@@ -185,6 +196,16 @@ public final class FileServer extends FileSender<PullRequest>
         @Override
         protected boolean begin()
         {
+            final NamePatterns markets = sessions.find(request.endpoint()).markets;
+            final String market = markets.isLimited() ? source.marketOf(request.requestedContent()) : "";
+            if (null == market || !markets.matches(market))
+            {
+                errorLog.log(WARNING, "the peer at " + request.endpoint() + " was refused: " + (null != market ?
+                    SenderNames.refusal(market, markets) : "the cold tier needs a secret that is not limited to markets"));
+
+                return replyWithError(PullCode.FAILED);
+            }
+
             try
             {
                 if (null == content || servedDownloadId != request.downloadId())

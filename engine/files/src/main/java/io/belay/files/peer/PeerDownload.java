@@ -101,7 +101,8 @@ public final class PeerDownload extends FileReceiver<PeerDownload.ReceivedFile>
                     case OK -> onBytes(response.chunkOffset(), response.totalLength(), chunk, nowNs);
                     case NOT_HERE -> fail(Result.NOT_HERE, "peer " + peer + " does not have the file");
                     case BAD_OFFSET -> onBadOffset(nowNs);
-                    default -> fail(Result.FAILED, "peer " + peer + " cannot read the file: see the peer's log");
+                    default -> fail(Result.FAILED, "peer " + peer + " cannot read the file, or this secret may not: " +
+                        "see the peer's log");
                 }
             });
         }

@@ -15,6 +15,7 @@ import io.belay.transport.InboundStream;
 import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
@@ -80,7 +81,7 @@ public final class PeerStreams implements AutoCloseable
     {
         final InboundStream requests =
             CachingNameResolver.openWithRetries(
-            () -> streams.inbound(Channels.udp(endpoint), REQUEST_STREAM_ID, SourceListener.NONE));
+            () -> streams.inbound(SenderNames.enforcing(Channels.udp(endpoint)), REQUEST_STREAM_ID, SourceListener.NONE));
 
         return new FileServer(
             requests,

@@ -140,7 +140,7 @@ class PeerDownloadTest
         alpha.loseDisk();
         prepare(100, 0);
         assertEquals(PeerDownload.Result.FAILED, finish());
-        assertEquals("peer alpha cannot read the file: see the peer's log", peerDownload.failureReason());
+        assertEquals("peer alpha cannot read the file, or this secret may not: see the peer's log", peerDownload.failureReason());
         assertEquals(0, nowNs);
     }
 

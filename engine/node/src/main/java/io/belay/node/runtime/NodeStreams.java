@@ -28,6 +28,7 @@ import io.belay.transport.SourceListener;
 import io.belay.transport.Streams;
 import io.belay.transport.TransportException;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -268,7 +269,10 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         {
             try
             {
-                return thread.inbound(Channels.udp(self.value()), streamId, listener);
+                final String channel = Channels.udp(self.value());
+
+                return thread.inbound(
+                    RemoteNode.REQUEST_STREAM_ID == streamId ? SenderNames.enforcing(channel) : channel, streamId, listener);
             }
             catch (final RegistrationException ex)
             {

@@ -3,6 +3,7 @@ package io.belay.redis.access;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.belay.support.internal.NamePatterns;
 import io.belay.support.text.InputText;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -60,7 +61,8 @@ public final class Users
     private User parse(final String line, final String where)
     {
         final String[] fields = line.split("[\\s\\p{Z}]+", 3);
-        if (fields.length < 3 || !Set.of("read-only", "read-write").contains(fields[1]))
+        final String[] role = fields[Math.min(1, fields.length - 1)].split(":", 2);
+        if (fields.length < 3 || !Set.of("read-only", "read-write").contains(role[0]))
         {
             throw new IllegalArgumentException(where + "expected NAME ROLE PASSWORD, where ROLE is read-only or read-write");
         }
@@ -75,7 +77,20 @@ public final class Users
             throw new IllegalArgumentException(where + "the password is not valid UTF-8: save the file in that encoding");
         }
 
-        return new User(fields[0], "read-write".equals(fields[1]), hashOf(fields[2], where));
+        final NamePatterns keys = 1 == role.length ? NamePatterns.ALL : NamePatterns.parse(role[1], Users::isLiteral);
+        if (null == keys)
+        {
+            throw new IllegalArgumentException(where + "the role's colon must be followed by " + NamePatterns.RULE +
+                ", such as read-only:limit/*,BTC-USD. They consist of printable ASCII characters other than ?, [ and \\");
+        }
+
+        return new User(fields[0], "read-write".equals(role[0]), hashOf(fields[2], where), keys);
+    }
+
+    /** Redis would take these characters for a pattern. */
+    private static boolean isLiteral(final String key)
+    {
+        return key.chars().noneMatch((c) -> "?[\\".indexOf(c) >= 0);
     }
 
     private String hashOf(final String password, final String where)

@@ -107,13 +107,19 @@ public final class Glob
     /** Returns the range that contains all matching keys, which is that of the pattern's literal prefix. */
     Range range()
     {
+        return Range.prefix(prefix());
+    }
+
+    /** Returns the bytes with which every match begins. */
+    public byte[] prefix()
+    {
         final ByteArrayOutputStream prefix = new ByteArrayOutputStream();
         for (int i = 0; i < Math.min(elements.size(), Keys.LENGTH_MAX) && !isStar(i) && 1 == elements.get(i).cardinality(); i++)
         {
             prefix.write(elements.get(i).nextSetBit(0));
         }
 
-        return Range.prefix(prefix.toByteArray());
+        return prefix.toByteArray();
     }
 
     /** After a mismatch only the last star needs to take more of the text, because it can absorb what earlier ones would. */

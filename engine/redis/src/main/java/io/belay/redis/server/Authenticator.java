@@ -103,7 +103,8 @@ final class Authenticator
     private void renew(final Connection connection)
     {
         final User renewed = users.renew(connection.session.user());
-        if (null == renewed || (connection.session.user().mayWrite() && !renewed.mayWrite()))
+        if (null == renewed || (connection.session.user().mayWrite() && !renewed.mayWrite()) ||
+            (renewed.keys().isLimited() && !renewed.keys().equals(connection.session.user().keys())))
         {
             connection.finishSoon();
         }

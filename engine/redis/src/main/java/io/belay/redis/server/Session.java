@@ -156,6 +156,11 @@ final class Session
                 "NOPERM User " + user.name() + " has no permissions to run the '" + syntax.name() + "' command");
         }
 
+        if (null != user && user.keys().isLimited())
+        {
+            KeyPermissions.check(user, command, arguments);
+        }
+
         if (command instanceof Command.OnKeys || command instanceof Command.Watch)
         {
             Key.checkAll(syntax, arguments);

@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Random;
 import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,5 +124,37 @@ class UsersTest
         watched.reload(Loggers.to(log::add));
         assertFalse(watched.get().hasName("anna"));
         assertEquals(List.of("WARNING ", "reloaded"), log.stream().map((line) -> line.substring(0, 8)).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read-only:", "read-only:*", "read-only:a, b", "read-only:a?", "read-only:[ab]*", "read-only:*a"})
+    void shouldRejectAMalformedLimit(final String role)
+    {
+        final String message =
+            assertThrows(IllegalArgumentException.class, () -> users(("anna " + role + " hunter2").getBytes(UTF_8))).getMessage();
+
+        assertTrue(message.contains("line 1") && message.contains("limit/*") && !message.contains("hunter2"), message);
+    }
+
+    @Test
+    void shouldNeverTakeADamagedLimitForNone()
+    {
+        final Random random = new Random(7);
+        final String noise = ",*:#?\0\u00e4a";
+        for (int i = 0; i < 3_000; i++)
+        {
+            final StringBuilder role = new StringBuilder("read-write:user:1:*,b");
+            random.ints(random.nextInt(3), 0, 18).forEach((at) -> role.replace(
+                at, at + random.nextInt(3), String.valueOf(noise.charAt(random.nextInt(noise.length())))));
+            try
+            {
+                final User user = users(("anna " + role + " abc").getBytes(UTF_8)).authenticate("anna", "abc".getBytes(UTF_8));
+                assertFalse(user.keys().matches("other"), role::toString);
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                assertTrue(ex.getMessage().startsWith("users, line 1: "), ex::getMessage);
+            }
+        }
     }
 }

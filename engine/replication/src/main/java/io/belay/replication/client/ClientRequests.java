@@ -91,6 +91,11 @@ public final class ClientRequests
             return isHandled(session, sessions.publisher().features(session));
         }
 
+        if (!session.markets().matches(name))
+        {
+            return isHandled(session, sessions.publisher().noMarket(session, RefusalCode.FORBIDDEN, correlationId, marketId));
+        }
+
         final ClientMarket market = markets.get(marketId);
         if (null == market || !name.equals(market.market.name()))
         {
@@ -194,7 +199,8 @@ public final class ClientRequests
     private boolean admitSome(final AppendRun run, final long nowNs)
     {
         final ClientMarket market = run.count > 1 ? markets.get(run.marketId) : null;
-        if (null != market && market.admission.appendBatch(run, node.config(), nowNs))
+        if (null != market && run.first.session.mayUse(run.marketId, market) &&
+            market.admission.appendBatch(run, node.config(), nowNs))
         {
             return true;
         }
@@ -232,6 +238,11 @@ public final class ClientRequests
         if (null == market)
         {
             return RefusalCode.UNKNOWN_MARKET;
+        }
+
+        if (!append.session.mayUse(marketId, market))
+        {
+            return RefusalCode.FORBIDDEN;
         }
 
         if (append.length > node.config().frameLengthMax())

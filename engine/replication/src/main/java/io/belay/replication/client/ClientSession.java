@@ -2,6 +2,7 @@ package io.belay.replication.client;
 
 import io.belay.journal.ClientWindows;
 import io.belay.sbe.client.AppendDecoder;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.internal.RefusalCounts;
 import org.agrona.collections.Long2LongCounterMap;
@@ -56,6 +57,9 @@ public final class ClientSession
     private int nextOwnerNodeId;
     private long nextOwnerNs;
     private boolean closed;
+    private NamePatterns markets = NamePatterns.ALL;
+    /** The ids of the markets that have matched {@link #markets}; null if there is no limit. */
+    private LongHashSet permittedMarkets;
 
     ClientSession(
         final long id,
@@ -75,6 +79,30 @@ public final class ClientSession
         this.stream = stream;
         this.sourceId = sourceId;
         this.isRemote = isRemote;
+    }
+
+    void limitTo(final NamePatterns patterns)
+    {
+        markets = patterns;
+        permittedMarkets = patterns.isLimited() ? new LongHashSet() : null;
+    }
+
+    /** Returns the markets that the client's secret includes. */
+    public NamePatterns markets()
+    {
+        return markets;
+    }
+
+    boolean mayUse(final long marketId, final ClientMarket market)
+    {
+        return null == permittedMarkets || permittedMarkets.contains(marketId) ||
+            (markets.matches(market.market.name()) && permittedMarkets.add(marketId));
+    }
+
+    /** Returns whether the session was opened over this stream from another machine. */
+    public boolean isFromRemote(final int source)
+    {
+        return isRemote && sourceId == source;
     }
 
     /**

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 import io.belay.replication.log.OwnerConfig;
 import io.belay.replication.log.ReplicationException;
 import io.belay.sbe.client.OutcomeKind;
 import io.belay.sbe.client.RefusalCode;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.internal.ClientShares;
 import org.agrona.DirectBuffer;
@@ -36,6 +38,7 @@ public final class ClientSessions
     private final ClientPublisher publisher = new ClientPublisher();
     private final ErrorHandler errorHandler;
     private Function<String, OutboundStream> remoteStreams;
+    private Supplier<String> senderMarkets = () -> "";
     private LongConsumer onClosed = (sessionId) -> { };
     private long nextId;
     private final MutableInteger totalInFlight = new MutableInteger();
@@ -59,6 +62,12 @@ public final class ClientSessions
     public void remoteStreams(final Function<String, OutboundStream> opener)
     {
         remoteStreams = opener;
+    }
+
+    /** Sets the source of the markets to which the remote client is limited whose request is being handled. */
+    public void senderMarkets(final Supplier<String> markets)
+    {
+        senderMarkets = markets;
     }
 
     /** Sets the listener that receives the id of each session that is closed. */
@@ -126,6 +135,7 @@ public final class ClientSessions
             0 == request.clientId(), request.shortName(),
             stream, request.sourceId(), request.isRemote(), totalInFlight);
         session.endpoint = request.endpointOrEmpty();
+        session.limitTo(request.isRemote() ? NamePatterns.of(senderMarkets.get()) : NamePatterns.ALL);
         if (RefusalCode.NONE == code)
         {
             byId.put(id, session);

@@ -8,19 +8,51 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The names of the client secrets that may append, by the id of their Aeron session. The media driver writes a file for a session
+ * The names and the markets of clients' secrets, by the id of their Aeron session. The media driver writes a file for a session
  * before it accepts the first datagram, so a session without a file has a node's secret or none.
  */
 public record SenderNames(Path driverDirectory)
 {
+    /**
+     * The channel alias by which a server tells its driver that it enforces the markets of secrets. A limited secret is refused
+     * at every other port, because a server of an earlier version would give it all markets.
+     */
+    public static final String ENFORCING_ALIAS = "belay-limits";
+
+    /**
+     * The holder of a secret.
+     *
+     * @param name    empty if the secret is not a client's.
+     * @param markets the list to which its role is limited; empty if there is no limit.
+     */
+    public record Sender(String name, String markets)
+    {
+        public static final Sender TRUSTED = new Sender("", "");
+        /** No market has this name. */
+        public static final Sender UNREADABLE = new Sender("?", "?");
+    }
+
+    /** Returns the channel on which a server listens that enforces the markets of secrets. */
+    public static String enforcing(final String udpChannel)
+    {
+        return udpChannel + "|alias=" + ENFORCING_ALIAS;
+    }
+
+    /** Returns the message for a client whose secret does not include a market. */
+    public static String refusal(final String market, final Object permitted)
+    {
+        return "permission denied: this client's secret is limited to the markets " + permitted + ". To use market '" + market +
+            "', add it to the secret's line in the secret file of every server";
+    }
+
     private Path fileOf(final int sessionId)
     {
         return driverDirectory.resolve("belay-sender-" + Integer.toHexString(sessionId));
     }
 
-    public void write(final int sessionId, final String name) throws IOException
+    public void write(final int sessionId, final Sender sender) throws IOException
     {
-        SharedAccess.grant(Files.writeString(fileOf(sessionId), name));
+        SharedAccess.grant(Files.writeString(fileOf(sessionId), sender.name + " " + sender.markets + "\n"));
     }
 
     public void delete(final int sessionId) throws IOException
@@ -28,18 +60,20 @@ public record SenderNames(Path driverDirectory)
         Files.deleteIfExists(fileOf(sessionId));
     }
 
-    /** Returns an empty string if the session has no client secret, and a question mark if its name cannot be read. */
-    public String read(final int sessionId)
+    /** Returns the sender of a session. One whose file is unreadable or incomplete may use no market. */
+    public Sender read(final int sessionId)
     {
         try
         {
-            final String name = Files.readString(fileOf(sessionId));
+            final String line = Files.readString(fileOf(sessionId));
+            final int blank = line.indexOf(' ');
 
-            return name.isEmpty() ? "?" : name;
+            return blank <= 0 || !line.endsWith("\n") ? Sender.UNREADABLE :
+                new Sender(line.substring(0, blank), line.substring(blank + 1, line.length() - 1));
         }
         catch (final IOException ex)
         {
-            return ex instanceof NoSuchFileException ? "" : "?";
+            return ex instanceof NoSuchFileException ? Sender.TRUSTED : Sender.UNREADABLE;
         }
     }
 }

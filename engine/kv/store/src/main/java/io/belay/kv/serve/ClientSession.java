@@ -17,6 +17,8 @@ final class ClientSession extends ServerSession
     final Long2ObjectHashMap<PendingRead> readsByTicket = new Long2ObjectHashMap<>();
     /** Those of them that are not watches waiting for a change. */
     final ArrayDeque<PendingRead> queue = new ArrayDeque<>();
+    /** Why the client may not use this shard, worded as a problem of the replica; empty if it may. */
+    String refusal = "";
     boolean wantsResults;
     boolean isStatusPending;
     boolean areStatisticsPending;

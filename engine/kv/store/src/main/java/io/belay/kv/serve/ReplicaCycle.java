@@ -530,6 +530,12 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
             .nodes(NodeAddresses.text(identity.nodes()));
     }
 
+    @Override
+    public String market()
+    {
+        return config.market();
+    }
+
     /** Describes the replica's problem, if any. Clients prefix the text with a subject, so it must begin with a verb. */
     private String describeProblem()
     {

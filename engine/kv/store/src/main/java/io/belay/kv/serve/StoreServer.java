@@ -21,11 +21,13 @@ import io.belay.sbe.kv.KvWatchDecoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.ResultCode;
+import io.belay.support.internal.NamePatterns;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerSession;
 import io.belay.transport.SessionTable;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
@@ -84,6 +86,7 @@ public final class StoreServer implements AutoCloseable
     private final KvResultEncoder resultEncoder = new KvResultEncoder();
     private final ExpandableArrayBuffer out = new ExpandableArrayBuffer();
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[ShardState.LENGTH]);
+    private InboundStream polled;
     private boolean isBusy;
     private long nowNs;
     private long sweptNs;
@@ -103,6 +106,12 @@ public final class StoreServer implements AutoCloseable
          * Returns whether the replica has caught up with its node. Until then it could return older data than before a restart.
          */
         boolean isReady();
+
+        /** Returns the market of the replica's shard, which a client's secret must include. */
+        default String market()
+        {
+            return "";
+        }
 
         /** Returns whether the replica is reading the log of a running node. */
         boolean hasNode();
@@ -142,6 +151,7 @@ public final class StoreServer implements AutoCloseable
     public int poll(final InboundStream requests, final boolean isLocal, final long timeNs)
     {
         nowNs = timeNs;
+        polled = requests;
         return requests.poll(isLocal ? onLocal : onRemote, REQUESTS_MAX);
     }
 
@@ -172,7 +182,7 @@ public final class StoreServer implements AutoCloseable
                 sessions.find(statisticsRequest.wrapAndApplyHeader(request, 0, header).session());
             default -> null;
         };
-        if (null != session && session.isFrom(sourceId, isLocal))
+        if (null != session && session.isFrom(sourceId, isLocal) && session.refusal.isEmpty())
         {
             session.onReceived(nowNs);
             switch (template)
@@ -201,7 +211,12 @@ public final class StoreServer implements AutoCloseable
         }
 
         session.onReceived(nowNs);
-        session.wantsResults = BooleanType.T == hello.follows();
+        if (null == known && !isLocal && !NamePatterns.of(polled.senderMarkets()).matches(replica.market()))
+        {
+            session.refusal = "refuses this client: " + SenderNames.refusal(replica.market(), polled.senderMarkets());
+        }
+
+        session.wantsResults = BooleanType.T == hello.follows() && session.refusal.isEmpty();
         session.isStatusPending = true;
         list(session);
     }
@@ -360,7 +375,7 @@ public final class StoreServer implements AutoCloseable
         }
 
         return !session.areStatisticsPending &&
-            sendStatus(session, store.routing().isSharded() && !session.supportsShards ? UPGRADE_CLIENT : "");
+            sendStatus(session, store.routing().isSharded() && !session.supportsShards ? UPGRADE_CLIENT : session.refusal);
     }
 
     /**
