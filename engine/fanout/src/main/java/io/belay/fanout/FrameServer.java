@@ -69,13 +69,22 @@ public final class FrameServer implements AutoCloseable
         server.serveSnapshots((market) -> OpenSnapshot.atLocalNode(context, market));
         server.onReaderAtOtherServer((name, positions) ->
             ReaderStatusWriter.publishAtOtherServer(Path.of(streams.directoryName()), name, requests.senderName(), positions));
-        server.recordedOwners((name) -> ownerOf(Path.of(streams.directoryName()), name));
+        final long startNs = System.nanoTime();
+        server.recordedOwners(
+            (name) -> ownerOf(Path.of(streams.directoryName()), name, requests.senderMarkets().isEmpty(), startNs));
     }
 
-    /** The names of a node's own services are taken even before those have started: retention relies on their positions. */
-    static String ownerOf(final Path directory, final String name)
+    /**
+     * Returns the owner of a reader's name, or null if the name is free. The names of a node's own services are taken even before
+     * those have started: retention relies on their positions.
+     * <p>
+     * A server up to 0.3.0 has recorded no owners. The positions that it may have left are free, or else their readers would
+     * continue under other names, and the node would retain files for both. It has admitted no secret that is limited to markets.
+     */
+    static String ownerOf(final Path directory, final String name, final boolean isUnlimited, final long startNs)
     {
-        final String recorded = ObservedReader.ownerOf(directory.resolve(ReaderStatusFile.nameOf(name)));
+        final Path file = directory.resolve(ReaderStatusFile.nameOf(name));
+        final String recorded = isUnlimited && ObservedReader.predatesOwners(file, startNs) ? null : ObservedReader.ownerOf(file);
 
         return null == recorded && isOfService(directory, name) ? "" : recorded;
     }

@@ -256,6 +256,22 @@ public record ObservedReader(
         }
     }
 
+    /** Returns whether a version that records no owners, which is one up to 0.3.0, last updated a status file before a time. */
+    static boolean predatesOwners(final Path file, final long beforeNs)
+    {
+        try
+        {
+            final UnsafeBuffer header = read(file, 0);
+
+            return null != header && ReaderStatusFile.NEEDS_LAST_ENTRY == header.getByte(ReaderStatusFile.NEEDS_OFFSET) &&
+                header.getLong(ReaderStatusFile.HEARTBEAT_OFFSET, LITTLE_ENDIAN) - beforeNs < 0;
+        }
+        catch (final IOException ex)
+        {
+            return false;
+        }
+    }
+
     /** Returns the time since a status file was last updated, or {@link Long#MAX_VALUE} if the file cannot be read. */
     static long silentNs(final Path file)
     {

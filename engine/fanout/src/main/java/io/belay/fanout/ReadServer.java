@@ -19,6 +19,7 @@ import io.belay.sbe.reader.ReadRequestDecoder;
 import io.belay.sbe.reader.ReadSnapshotRequestDecoder;
 import io.belay.support.api.Internal;
 import io.belay.support.internal.NamePatterns;
+import io.belay.support.internal.log.Loggers;
 import io.belay.transport.Connector;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MessageHandler;
@@ -51,6 +52,7 @@ public final class ReadServer implements Agent
     /** The session timeout. A reader sends a heartbeat every 100 ms. */
     private static final long SESSION_TIMEOUT_NS = 5_000_000_000L;
     private static final int REQUESTS_MAX = 16;
+    private static final int LOGGED_NAME_LENGTH_MAX = 100;
 
     private final InboundStream requests;
     private final Opener streams;
@@ -281,6 +283,14 @@ public final class ReadServer implements Agent
         return candidate;
     }
 
+    private static void warnOfTakenName(final String name, final BelayReader.Context reader)
+    {
+        final String shown = name.substring(0, Math.min(name.length(), LOGGED_NAME_LENGTH_MAX)).replaceAll("\\p{C}", "?");
+        Loggers.of(ReadServer.class).log(System.Logger.Level.WARNING, "the reader name '" + shown + "' does not belong to " +
+            "the secret " + reader.owner + ", so its reader is listed with '/" + reader.owner + "' after the name. If that " +
+            "reader has only changed its secret, release the files of its old position with 'belay readers forget'");
+    }
+
     private String ownerOf(final String name)
     {
         final String recorded = recordedOwners.apply(name);
@@ -316,8 +326,14 @@ public final class ReadServer implements Agent
         }
 
         final String endpoint = request.endpoint();
-        context.name(recordedName(request.name()));
+        final String name = request.name();
+        context.name(recordedName(name));
         context.owner = requests.senderName();
+        if (!name.equals(context.name) && null == ownerOf(context.name))
+        {
+            warnOfTakenName(name, context);
+        }
+
         context.permittedMarkets = NamePatterns.of(requests.senderMarkets());
         final byte[] lines = new byte[request.marketsLength()];
         request.getMarkets(lines, 0, lines.length);

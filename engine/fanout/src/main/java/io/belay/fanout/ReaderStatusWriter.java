@@ -79,7 +79,8 @@ final class ReaderStatusWriter implements AutoCloseable
     /**
      * Creates the status file for a reader of a server.
      *
-     * @param owner the name of the client's secret, which may replace only its own files; empty if the client is trusted.
+     * @param owner the name of the client's secret, or empty if the client is trusted. A client may replace only its own files,
+     *              and those without a record of their owner, for which {@link FrameServer#ownerOf} decides.
      */
     static ReaderStatusWriter create(
         final Path directory, final String name, final String owner, final int nodeId, final int marketCount)
@@ -93,7 +94,8 @@ final class ReaderStatusWriter implements AutoCloseable
             cleanQuietly(directory);
             lock = ReaderStatusFile.LOCKS.tryLock(lockOf(file), LOCK_TIMEOUT_NS);
             final String earlierOwner = null == lock || owner.isEmpty() ? null : ObservedReader.ownerOf(file);
-            if (null != earlierOwner && !mayReplace(owner, name, earlierOwner))
+            if (null != earlierOwner && !mayReplace(owner, name, earlierOwner) &&
+                !ObservedReader.predatesOwners(file, System.nanoTime()))
             {
                 CloseHelper.quietClose(lock);
                 throw new ReaderException(ReaderException.Code.REPLACED, "another reader has taken the name '" + name +

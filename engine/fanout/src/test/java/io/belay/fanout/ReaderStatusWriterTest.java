@@ -3,6 +3,7 @@ package io.belay.fanout;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -215,6 +216,29 @@ class ReaderStatusWriterTest
             row.heartbeat(System.nanoTime(), true, 0);
             row.publish();
         }
+    }
+
+    @Test
+    void shouldLetAClientContinueAPositionThatAnEarlierServerHasLeft() throws IOException
+    {
+        final long beforeNs = System.nanoTime() - 1;
+        record("audit", "", 3);
+        record("risk", "", 3);
+        final Path file = directory.resolve(ReaderStatusFile.nameOf("risk"));
+        final byte[] bytes = Files.readAllBytes(file);
+        bytes[ReaderStatusFile.NEEDS_OFFSET] = 0;
+        Files.write(file, bytes);
+        final long startNs = System.nanoTime() + 1;
+
+        assertEquals("", FrameServer.ownerOf(directory, "audit", true, startNs), "a trusted reader of this version");
+        assertEquals("", FrameServer.ownerOf(directory, "risk", true, beforeNs), "it has run beside this server, so it is local");
+        assertEquals("", FrameServer.ownerOf(directory, "risk", false, startNs), "the secret is limited to markets");
+        assertNull(FrameServer.ownerOf(directory, "risk", true, startNs));
+
+        record("risk", "desk", 9);
+        assertEquals(9, seen("risk").markets().get(0).position());
+        assertEquals("desk", FrameServer.ownerOf(directory, "risk", true, Long.MAX_VALUE));
+        assertThrows(ReaderException.class, () -> record("risk", "other", 1));
     }
 
     @Test
