@@ -78,7 +78,7 @@ public record OperatorGroup(String name)
         }
         catch (final UserPrincipalNotFoundException ex)
         {
-            throw new IOException(describe() + " does not exist on the node's machine; create it, or correct the setting", ex);
+            throw new IOException(describe() + " does not exist on this machine; create it, or correct the setting", ex);
         }
         catch (final IOException ex)
         {

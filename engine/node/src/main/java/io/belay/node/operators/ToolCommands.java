@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -76,26 +77,58 @@ final class ToolCommands
 
     static String refusalOf(final Path driverDirectory, final OperatorGroup configured, final String command) throws IOException
     {
+        for (final Path file : groupFiles(driverDirectory))
+        {
+            final String refusal = refusalOfNode(file, command);
+            if (null != refusal)
+            {
+                return refusal;
+            }
+        }
+
+        return refusalOfThisProcess(configured);
+    }
+
+    private static Set<Path> groupFiles(final Path driverDirectory) throws IOException
+    {
+        final Set<Path> found = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(driverDirectory, "belay-node-*" + GROUP_SUFFIX))
         {
-            for (final Path file : files)
-            {
-                final String name = file.getFileName().toString();
-                final String response = ask(file.resolveSibling(name.replace(GROUP_SUFFIX, "")), command);
-                final String refusal = response.isEmpty() ? refusalOfThisProcess(new OperatorGroup(Files.readString(file))) :
-                    PERMITTED.equals(response) ? null : response;
-                if (null != refusal)
-                {
-                    return refusal;
-                }
-            }
+            files.forEach(found::add);
         }
         catch (final NoSuchFileException | NotDirectoryException | AccessDeniedException ignore)
         {
             // No driver runs here that this user could use.
         }
 
-        return refusalOfThisProcess(configured);
+        return found;
+    }
+
+    /** A node that has a group permits nothing to a user who can neither ask it nor read the name of that group. */
+    private static String refusalOfNode(final Path file, final String command) throws IOException
+    {
+        final String response = ask(file.resolveSibling(file.getFileName().toString().replace(GROUP_SUFFIX, "")), command);
+        if (!response.isEmpty())
+        {
+            return PERMITTED.equals(response) ? null : response;
+        }
+
+        final String group;
+        try
+        {
+            group = Files.readString(file);
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return null; // The node has just started without a group.
+        }
+        catch (final IOException ex)
+        {
+            return "permission denied: a node of this machine has set " + OperatorGroup.KEY + ", and this user cannot read " +
+                file + "; add the user to the group of that file and to the operators' group";
+        }
+
+        return refusalOfThisProcess(new OperatorGroup(group));
     }
 
     /** Returns the node's response, which is empty if there is none in time. */
