@@ -2,6 +2,7 @@ package io.belay.files.cold;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.belay.fanout.Archive;
@@ -15,12 +16,11 @@ import org.agrona.DirectBuffer;
 /** Serves entries from a cold tier to a reader whose node has already deleted them. */
 public final class ColdArchive implements Archive
 {
-    /** Exactly one of these two is null. */
-    private final SegmentStore sharedStore;
     private final Supplier<SegmentStore> stores;
+    private final Consumer<SegmentStore> release;
 
-    /** A cursor with a client of its own. An archive has no close method, so it holds no client itself. */
-    private record Cursor(Entries entries, SegmentStore store) implements Entries
+    /** A cursor that releases its client. An archive has no close method, so it holds no client itself. */
+    private record Cursor(Entries entries, AutoCloseable client) implements Entries
     {
         @Override
         public DirectBuffer next() throws IOException
@@ -31,7 +31,7 @@ public final class ColdArchive implements Archive
         @Override
         public void close()
         {
-            CloseHelper.closeAll(entries, store);
+            CloseHelper.closeAll(entries, client);
         }
     }
 
@@ -42,34 +42,30 @@ public final class ColdArchive implements Archive
      */
     public ColdArchive(final SegmentStore store)
     {
-        sharedStore = store;
-        stores = null;
+        stores = () -> store;
+        release = (same) -> { };
     }
 
     /** Creates an archive that opens a client of the object store for each cursor, and closes it with the cursor. */
     public ColdArchive(final Supplier<SegmentStore> stores)
     {
-        sharedStore = null;
         this.stores = stores;
+        release = SegmentStore::close;
     }
 
     /** Opens the entries from a position onward. A request to read from the beginning starts after the last gap. */
     @Override
     public Entries open(final String market, final ReadPosition from) throws IOException
     {
-        if (null != sharedStore)
-        {
-            return open(sharedStore, market, from);
-        }
-
         final SegmentStore store = stores.get();
+        final AutoCloseable client = () -> release.accept(store);
         try
         {
-            return new Cursor(open(store, market, from), store);
+            return new Cursor(open(store, market, from), client);
         }
         catch (final IOException | RuntimeException ex)
         {
-            CloseHelper.quietClose(store);
+            CloseHelper.quietClose(client);
             throw ex;
         }
     }
