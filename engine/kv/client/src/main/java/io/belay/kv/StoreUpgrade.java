@@ -9,13 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Switches a store to a later format, after checking that every replica can follow. */
 final class StoreUpgrade
 {
-    private StoreUpgrade()
+    private final Connection connection;
+    private final int format;
+    private final Set<String> exempt;
+    private final Set<String> names = new TreeSet<>();
+    private final Set<String> problems = new LinkedHashSet<>();
+    private boolean isNeeded;
+
+    private StoreUpgrade(final Connection connection, final int format, final Set<String> exempt)
     {
+        this.connection = connection;
+        this.format = format;
+        this.exempt = exempt;
     }
 
     /** Implements {@link BelayStore#upgrade}. The caller holds the connection's lock. */
@@ -27,9 +36,11 @@ final class StoreUpgrade
                 "format " + format + " is not in the range " + StoreFormat.DEFAULT + " to " + StoreFormat.NEWEST);
         }
 
-        new ReplicaSurvey(connection, connection.first).status();
+        final StoreUpgrade upgrade = new StoreUpgrade(connection, format, nodesWithoutReplica);
+        upgrade.survey(connection.first);
         final List<ShardConnection> others = format > StoreFormat.DEFAULT ? otherShards(connection) : List.of();
-        check(connection, Stream.concat(Stream.of(connection.first), others.stream()).toList(), format, nodesWithoutReplica);
+        others.forEach(upgrade::survey);
+        upgrade.requireNoProblem();
         for (final ShardConnection shard : others)
         {
             final Answer answer = upgrade(connection, shard, format);
@@ -73,27 +84,25 @@ final class StoreUpgrade
             .filter((shard) -> connection.first != shard).toList();
     }
 
-    private static void check(
-        final Connection connection, final List<ShardConnection> shards, final int format, final Set<String> exempt)
+    private void survey(final ShardConnection shard)
     {
-        final Set<String> names = new TreeSet<>();
-        final Set<String> problems = new LinkedHashSet<>();
-        boolean isNeeded = false;
-        for (final ShardConnection shard : shards)
+        final ReplicaSurvey survey = new ReplicaSurvey(connection, shard);
+        survey.statistics();
+        // A process whose node does not store this shard responds too. It may serve a spare market, or get a shard later.
+        final Map<String, ReplicaStatistics> replicas = survey.lastResponses(StoreReplicaConnection::statistics);
+        final Set<String> nodes = new TreeSet<>(survey.nodeNames());
+        replicas.keySet().stream().filter((node) -> null != replicas.get(node)).forEach(nodes::add);
+        names.addAll(nodes);
+        if ((connection.first == shard ? connection.format() : shard.replicas.format()) < format)
         {
-            final ReplicaSurvey survey = new ReplicaSurvey(connection, shard);
-            final Map<String, ReplicaStatistics> replicas = survey.statistics();
-            final Set<String> nodes = new TreeSet<>(survey.nodeNames());
-            replicas.keySet().stream().filter((node) -> null != replicas.get(node)).forEach(nodes::add);
-            names.addAll(nodes);
-            if ((connection.first == shard ? connection.format() : shard.replicas.format()) < format)
-            {
-                isNeeded = true;
-                nodes.stream().filter((node) -> null != replicas.get(node) || !exempt.contains(node))
-                    .forEach((node) -> problemAt(node, replicas.get(node), format).ifPresent(problems::add));
-            }
+            isNeeded = true;
+            nodes.stream().filter((node) -> null != replicas.get(node) || !exempt.contains(node))
+                .forEach((node) -> problemAt(node, replicas.get(node), format).ifPresent(problems::add));
         }
+    }
 
+    private void requireNoProblem()
+    {
         if (isNeeded && !names.containsAll(exempt))
         {
             throw new IllegalArgumentException("not all of " + new TreeSet<>(exempt) + " are nodes: the cluster has " + names);
