@@ -401,7 +401,7 @@ public final class BelayStore extends Reads implements AutoCloseable
     /**
      * Resolves the outcome of a command that ended with {@link Result#UNKNOWN} by sending it again, and blocks until it has a
      * result. This is idempotent: if the command has already been decided, the original response is returned, and otherwise the
-     * command is executed now. Any client of the same store may resend it, in any process.
+     * command is executed now, or aborted if it spans shards. Any client of the same store may resend it, in any process.
      * <pre>{@code
      * try
      * {

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.belay.sbe.kv.KvCommandDecoder;
 import io.belay.sbe.kv.KvCommandEncoder;
 import io.belay.sbe.kv.KvCommitDecoder;
+import io.belay.sbe.kv.KvCommitEncoder;
 import io.belay.sbe.kv.KvPinEncoder;
 import io.belay.sbe.kv.KvTransactionDecoder;
 import io.belay.sbe.kv.KvTransactionEncoder;
@@ -26,6 +27,9 @@ import java.util.List;
 /** Encodes the frames that a client appends to a store's log. */
 final class FrameEncoder
 {
+    /** A primary aborts an undecided transaction whose floor is more than a minute old. 0 would mean that there is no floor. */
+    private static final long EXPIRED_FLOOR = 1;
+
     private final long session;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KvCommandEncoder command = new KvCommandEncoder();
@@ -80,7 +84,10 @@ final class FrameEncoder
         slot.isTransaction = true;
     }
 
-    /** Copies a command that any client has encoded, and directs its response to this client. */
+    /**
+     * Copies a command that any client has encoded, and directs its response to this client. A KvCommit only fetches its result,
+     * or else aborts, because the secondaries may have lost their prepares in a rebuild.
+     */
     void encodeResend(final PendingCommand slot, final byte[] bytes)
     {
         slot.bytes.putBytes(0, bytes);
@@ -91,6 +98,7 @@ final class FrameEncoder
             final KvCommitDecoder commit = new KvCommitDecoder().wrapAndApplyHeader(slot.bytes, 0, headerDecoder);
             commit.skipSecondaries();
             slot.commandOffset = bytes.length - commit.commandLength();
+            new KvCommitEncoder().wrap(slot.bytes, MessageHeaderEncoder.ENCODED_LENGTH).floor(EXPIRED_FLOOR);
         }
 
         final int template = templateOf(slot.bytes, slot.commandOffset, bytes.length - slot.commandOffset);
