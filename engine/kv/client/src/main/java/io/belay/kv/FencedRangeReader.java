@@ -6,11 +6,14 @@ import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads a range from one particular shard, whatever the routes say. The range must be fenced, so that it does not change. */
+/** Reads a range from one particular shard, whatever the routes say. The range must not change meanwhile. */
 final class FencedRangeReader
 {
     private static final byte[] NONE = {};
@@ -18,9 +21,14 @@ final class FencedRangeReader
     private final Connection connection;
     private final ShardConnection shard;
     private final PageReader reader;
+    private final ReadSubject subject;
+    private final long timestamp;
 
-    FencedRangeReader(final Connection connection, final ShardConnection shard)
+    /** @param timestamp 0 for the current keys. */
+    FencedRangeReader(final Connection connection, final ShardConnection shard, final ReadSubject subject, final long timestamp)
     {
+        this.subject = subject;
+        this.timestamp = timestamp;
         this.connection = connection;
         this.shard = shard;
         reader = new PageReader(shard.readRequests, () -> { });
@@ -38,6 +46,33 @@ final class FencedRangeReader
             handler.accept(items);
         }
         while (resume.length > 0);
+    }
+
+    /** Returns a digest of the keys, their values and their timestamps. */
+    byte[] digest(final Range range)
+    {
+        final MessageDigest digest = newDigest();
+        read(range, (items) -> items.forEach((item) ->
+        {
+            digest.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(item.timestamp()).putInt(item.key().length)
+                .putInt(item.value().length).flip());
+            digest.update(item.key());
+            digest.update(item.value());
+        }));
+
+        return digest.digest();
+    }
+
+    private static MessageDigest newDigest()
+    {
+        try
+        {
+            return MessageDigest.getInstance("SHA-256");
+        }
+        catch (final NoSuchAlgorithmException ex)
+        {
+            throw new IllegalStateException("every JDK has SHA-256", ex);
+        }
     }
 
     /** Returns where the next page begins. Only the last value of a page can be incomplete. */
@@ -71,8 +106,8 @@ final class FencedRangeReader
     private void fetch(final ReadKind kind, final byte[] from, final byte[] to, final int valueOffset)
     {
         reader.begin(kind, Integer.MAX_VALUE, false, valueOffset);
-        reader.request(ReadMode.CURRENT, 0, from, to);
-        reader.route(ReadSubject.KEYS, Long.MAX_VALUE, 0, StoreFormat.ANY_VERSION);
+        reader.request(0 == timestamp ? ReadMode.CURRENT : ReadMode.AT, timestamp, from, to);
+        reader.route(subject, Long.MAX_VALUE, 0, StoreFormat.ANY_VERSION);
         try
         {
             if (!connection.await((nowNs) -> reader.hasArrived() || null != reader.refusal(), shard))
@@ -90,7 +125,7 @@ final class FencedRangeReader
             reader.cancel();
         }
 
-        reader.open(0);
+        reader.open(timestamp);
     }
 
     private StoreException changed()

@@ -117,7 +117,8 @@ public final class RangeMover
         if (0 != found.transfer())
         {
             writeProgress(found.transfer(), found.attempts(), found.copiedKeys());
-            if (new RangeTransfer(connection, map.pendingMoves().get(0), found.transfer(), pacer, (count) -> { }).settle(0))
+            if (new RangeTransfer(connection, map.pendingMoves().get(0), found.transfer(), pacer, (count) -> { })
+                .settle(0, StoreFormat.marksCopies(found.mover())))
             {
                 onMoved();
             }

@@ -119,14 +119,37 @@ final class RangeTransfer
         require(connection.call(destination, (commands) -> commands.addFrame(mark)), destination);
     }
 
-    private void requireCompleteCopy()
+    private void requireCompleteCopy(final long releasedAt, final boolean expectsMark)
     {
         final RangeTable table = RangeTable.decode(connection.withLock(
             () -> ShardQueries.inspect(connection, destination, ReadSubject.RANGES, ReadMode.CURRENT)).record());
-        if (null == table || table.hasIncompleteCopy(transfer))
+        if (null == table || (table.hasIncompleteCopy(transfer) && !hasEqualCopy(releasedAt, expectsMark)))
         {
             throw new StoreException(Result.ABORTED, "shard '" + destination.market() + "' may lack some of the keys " + range +
                 ", which shard '" + source.market() + "' has released: run 'belay kv shards --check --repair'");
+        }
+    }
+
+    /** A copy without the mark is complete if the mover was of release 0.3.0, or if the destination has lost only the mark. */
+    private boolean hasEqualCopy(final long releasedAt, final boolean expectsMark)
+    {
+        boolean isCopyRead = false;
+        try
+        {
+            final byte[] copy = new FencedRangeReader(connection, destination, ReadSubject.EXPORT, 0).digest(range);
+            isCopyRead = true;
+
+            return Arrays.equals(copy, new FencedRangeReader(connection, source, ReadSubject.EXPORT, releasedAt).digest(range));
+        }
+        catch (final StoreException ex)
+        {
+            if (Result.CONFLICT != ex.result() && Result.COMPACTED != ex.result())
+            {
+                throw ex;
+            }
+
+            // A replica of release 0.3.0 refuses to show the copy. That release then completes its move as it always has.
+            return !isCopyRead && !expectsMark;
         }
     }
 
@@ -259,16 +282,23 @@ final class RangeTransfer
             Result.LOCKED, "a transaction keeps a key locked in shard '" + source.market() + "': check 'belay kv locks'");
     }
 
+    /** Like the other method, for a transfer of this mover. */
+    boolean settle(final long releasedAt)
+    {
+        return settle(releasedAt, true);
+    }
+
     /**
      * Ends the transfer, whatever became of it and whichever mover has begun it: completes it if the source has released the
      * range, and otherwise cancels it.
      *
-     * @param releasedAt the result of {@link #run}, or 0 if that is not known.
+     * @param releasedAt  the result of {@link #run}, or 0 if that is not known.
+     * @param expectsMark whether the mover that has worked on the transfer marks its copies.
      * @return whether the range has moved.
      * @throws StoreException if a shard is unavailable, so that the transfer must be settled later, or if the
      *                        released range has no complete copy, which takes a repair.
      */
-    boolean settle(final long releasedAt)
+    boolean settle(final long releasedAt, final boolean expectsMark)
     {
         try
         {
@@ -277,7 +307,7 @@ final class RangeTransfer
             {
                 if (null != cancel)
                 {
-                    requireCompleteCopy();
+                    requireCompleteCopy(cancel.timestamp(), expectsMark);
                 }
 
                 require(step(destination, RangeStep.ACQUIRE, null == cancel ? releasedAt : cancel.timestamp(), source.name, null),

@@ -5,6 +5,7 @@ import io.belay.kv.ShardFinding.Subject;
 import io.belay.kv.wire.Holding;
 import io.belay.kv.wire.Holding.Status;
 import io.belay.kv.wire.RangeMap;
+import io.belay.kv.wire.StoreFormat;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -127,7 +128,8 @@ final class ShardDiagnosis
         final List<Holding> destination = holdingsOf(move.destination(), move.range());
         final boolean canAcquire = 0 != transfer && destination.stream().allMatch((holding) -> transfer == holding.transfer() &&
             (Status.INCOMING == holding.status() || Status.HELD == holding.status())) &&
-            !inventory.shards().get(move.destination()).table().hasIncompleteCopy(transfer);
+            !(StoreFormat.marksCopies(map.operation.progress().mover()) &&
+            inventory.shards().get(move.destination()).table().hasIncompleteCopy(transfer));
 
         return 0 != transfer && transfer == source.transfer() && 0 != source.until() && !canAcquire ? move.destination() : null;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.belay.kv.ShardFinding.Kind;
 import io.belay.kv.wire.Holding;
 import io.belay.sbe.kv.RangeStep;
+import io.belay.sbe.kv.ReadSubject;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -148,7 +149,7 @@ final class ShardRepair
     {
         final long number = nextNumber();
         require(finding, RangeStep.FENCE, number);
-        new FencedRangeReader(connection, shardOf(finding)).read(finding.range(), (page) ->
+        new FencedRangeReader(connection, shardOf(finding), ReadSubject.KEYS, 0).read(finding.range(), (page) ->
         {
             final List<Item> newer = page.stream().filter((item) ->
                 item.timestamp() > finding.subject.holding().since()).toList();

@@ -115,6 +115,8 @@ class ShardDiagnosisTest
             1, List.of(new RangeMove(MOVED, "one", "two")), null, new ShardOperation.Progress(1, 2, 1, 0)));
         assertFindings("CHANGE_IN_PROGRESS one");
         set("two", INCOMING);
+        assertFindings("CHANGE_IN_PROGRESS one"); // A mover of release 0.3.0 marks no copy.
+        map = map.with(map.operation.with(new ShardOperation.Progress(StoreFormat.sessionOf(1), 2, 1, 0)));
         assertFindings("STUCK_CHANGE two", "NO_HOLDER one", "ORPHANED_IMPORT two");
         shards.put("two", new ShardInventory.Shard(new RangeTable(2, StoreFormat.copiedMark(2),
             shards.get("two").table().holdings()), UnroutableRanges.NONE, List.of(), true));

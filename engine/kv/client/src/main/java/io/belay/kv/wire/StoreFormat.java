@@ -65,6 +65,12 @@ public final class StoreFormat
         return transfer + 1;
     }
 
+    /** Returns whether the range mover with this session marks its copies, which one of release f33dd25b does not. */
+    public static boolean marksCopies(final long session)
+    {
+        return supportsEarlierHoldings(session);
+    }
+
     /** Derives a client's session id from a random number. It is above all ids that release 4599dc31 chooses. */
     public static long sessionOf(final long random)
     {

@@ -22,6 +22,7 @@ import org.agrona.MutableDirectBuffer;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 
 /** Decides whether a shard may serve a read or a watch, given its ranges and its locks, and encodes the refusals. */
 final class ShardReadGuard
@@ -96,8 +97,23 @@ final class ShardReadGuard
             return nowNs - read.receivedNs < LOCK_WAIT_NS ? ReadService.NOT_YET : describe(out, read.ticket, true, lock);
         }
 
-        return ReadSubject.CLOCK == read.subject || !routing.isSharded() ? PERMITTED :
+        return ReadSubject.CLOCK == read.subject || !routing.isSharded() || readsCopy(read, request, isRange) ? PERMITTED :
             checkRanges(out, read, isRange, ReadMode.AT == request.mode());
+    }
+
+    /** A range mover reads the copy at a destination as a current export. Its exports from a source always have a timestamp. */
+    private boolean readsCopy(final PendingRead read, final KvReadDecoder request, final boolean isRange)
+    {
+        if (ReadSubject.EXPORT != read.subject || ReadMode.CURRENT != request.mode())
+        {
+            return false;
+        }
+
+        final RangeMap<Holding> holdings = routing.table().holdings();
+        final int first = holdings.indexOf(read.from);
+
+        return IntStream.rangeClosed(first, isRange ? Math.max(first, holdings.indexBefore(read.to)) : first)
+            .allMatch((i) -> Holding.Status.INCOMING == holdings.value(i).status());
     }
 
     private int checkRanges(final MutableDirectBuffer out, final PendingRead read, final boolean isRange, final boolean isAt)
