@@ -20,6 +20,8 @@ import io.belay.simulator.SimStoreProcess.Trap;
 import io.belay.support.internal.log.Loggers;
 import org.agrona.collections.MutableBoolean;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -418,7 +420,14 @@ final class SimShardedStore implements AutoCloseable
 
     void checkRebuilds(final int count)
     {
-        new SimStoreRebuild(world, shards.stream().map((shard) -> shard.market).toList()).run(count);
+        try
+        {
+            new SimStoreRebuild(world, shards.stream().map((shard) -> shard.market).toList()).run(count);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     void awaitQuiet()

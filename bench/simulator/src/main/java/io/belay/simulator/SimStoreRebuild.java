@@ -8,6 +8,7 @@ import io.belay.kv.backup.StoreCut;
 import io.belay.kv.internal.MapProgress;
 import io.belay.kv.state.Applier;
 import io.belay.kv.state.MemoryStore;
+import io.belay.kv.state.StoreStream;
 import io.belay.kv.state.Table;
 import io.belay.kv.state.Tables;
 import io.belay.kv.state.VersionedStore;
@@ -18,8 +19,9 @@ import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +30,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Rebuilds a sharded store from backups whose markets end at random frames. Invariant: in the states that replicas have at the
@@ -37,6 +41,7 @@ import java.util.Set;
 final class SimStoreRebuild
 {
     private static final int SPREAD_MAX = 12;
+    private static final int SNAPSHOTS_MAX = 32;
 
     private final SimRandom random;
     private final Map<String, Shard> shards = new LinkedHashMap<>();
@@ -59,10 +64,12 @@ final class SimStoreRebuild
         final Map<Long, Integer> lastImportByTransfer = new HashMap<>();
         /** The txids of the frames that mark a copy as complete, which release 0.3.0 does not write. */
         final Set<Long> marks = new HashSet<>();
+        /** By txid. */
+        final NavigableMap<Integer, byte[]> snapshots = new TreeMap<>(Map.of(0, new byte[0]));
         final MemoryStore tables = new MemoryStore();
         int end;
 
-        Shard(final SimMarket shard, final List<SimEntry> frames)
+        Shard(final SimMarket shard, final List<SimEntry> frames) throws IOException
         {
             market = shard.definition.name();
             this.frames = List.copyOf(frames);
@@ -75,6 +82,12 @@ final class SimStoreRebuild
                 applier.apply(frame.epoch, frame.position, frame.txid, frame.hlc, payload, 0, payload.capacity());
                 store.commit();
                 onApplied(store, SimFrameKind.of(payload, 0, payload.capacity()));
+                if (0 == frame.txid % (1 + frames.size() / SNAPSHOTS_MAX))
+                {
+                    final ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+                    StoreStream.write(tables, shard.definition.marketId(), snapshot);
+                    snapshots.put((int)frame.txid, snapshot.toByteArray());
+                }
             }
         }
 
@@ -123,9 +136,20 @@ final class SimStoreRebuild
             return states.get(end);
         }
 
-        Archive.Entries open(final boolean hidesMarks)
+        /** Returns the log from the last snapshot up to a txid. */
+        ShardLog log(final int startMax, final boolean hidesMarks)
         {
-            final Iterator<SimEntry> remaining = frames.subList(0, end).iterator();
+            final int start = snapshots.floorKey(startMax);
+            final SimEntry before = 0 == start ? null : frames.get(start - 1);
+
+            return new ShardLog(null == before ? 0 : before.position, start, null == before ? 0 : before.hlc,
+                () -> new ByteArrayInputStream(snapshots.get(start)), (from) -> open(from, hidesMarks));
+        }
+
+        private Archive.Entries open(final long from, final boolean hidesMarks)
+        {
+            final Iterator<SimEntry> remaining =
+                frames.subList(0, end).stream().filter((frame) -> frame.position >= from).iterator();
 
             return new Archive.Entries()
             {
@@ -156,14 +180,17 @@ final class SimStoreRebuild
         }
     }
 
-    SimStoreRebuild(final SimWorld world, final List<SimMarket> markets)
+    SimStoreRebuild(final SimWorld world, final List<SimMarket> markets) throws IOException
     {
         random = world.random();
         world.refreshDurable();
-        markets.forEach((market) -> shards.put(market.definition.name(), new Shard(market, market.committed(world))));
+        for (final SimMarket market : markets)
+        {
+            shards.put(market.definition.name(), new Shard(market, market.committed(world)));
+        }
     }
 
-    void run(final int count)
+    void run(final int count) throws IOException
     {
         final List<SimEntry> frames = shards.values().stream().flatMap((shard) -> shard.frames.stream()).toList();
         for (int i = 0; i < count; i++)
@@ -183,19 +210,15 @@ final class SimStoreRebuild
     }
 
     /** @param completeNs the backup has all frames that were sent before this time. */
-    private void rebuild(final boolean isOfRelease, final long completeNs)
+    private void rebuild(final boolean isOfRelease, final long completeNs) throws IOException
     {
         final String backup = "a backup of " + shards.values() + " is rebuilt to ";
         final Map<String, ShardLog> logs = new LinkedHashMap<>();
-        shards.forEach((market, shard) -> logs.put(market, new ShardLog(0, 0, () -> shard.open(isOfRelease))));
-        try
-        {
-            StoreCut.find(first().market, logs).forEach((market, stop) -> shards.get(market).end = (int)stop.txid() - 1);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        // A rebuild chooses snapshots that are older than the ends. Those of release 0.3.0 would have no marks.
+        shards.forEach((market, shard) -> logs.put(market, shard.log(isOfRelease || random.oneIn(4) ? 0 :
+            Math.max(0, shard.countSentBefore(completeNs) - random.nextInt(random.nextBoolean() ? 1 : 4 * SPREAD_MAX)),
+            isOfRelease)));
+        findCut(logs).forEach((market, stop) -> shards.get(market).end = (int)stop.txid() - 1);
 
         final String about = backup + shards.values();
         for (final Shard shard : shards.values())
@@ -208,6 +231,29 @@ final class SimStoreRebuild
         }
 
         SimVersions.KEYS.forEach((key) -> checkHolder(key, isOfRelease, about));
+    }
+
+    /** Finds the cut either at once, or by extending that of a shorter backup, as the recovery points do. */
+    private Map<String, StoreCut.Stop> findCut(final Map<String, ShardLog> logs) throws IOException
+    {
+        final StoreCut cut = new StoreCut(first().market, logs);
+        if (random.nextBoolean())
+        {
+            return cut.find();
+        }
+
+        final Map<Shard, Integer> ends = new LinkedHashMap<>();
+        for (final Shard shard : shards.values())
+        {
+            ends.put(shard, shard.end);
+            shard.end = Math.max((int)logs.get(shard.market).txidBefore(), shard.end - random.nextInt(SPREAD_MAX));
+        }
+
+        cut.find();
+        ends.forEach((shard, end) -> shard.end = end);
+        final Map<String, StoreCut.Stop> stops = cut.extend(logs);
+
+        return null != stops ? stops : cut.find();
     }
 
     private Shard first()

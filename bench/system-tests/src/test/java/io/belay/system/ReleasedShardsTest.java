@@ -4,6 +4,8 @@ import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
 import static io.belay.fixture.Cluster.GAMMA;
 import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
 import static io.belay.fixture.StoreCalls.bytes;
 import static io.belay.system.ReleaseShards.ACCOUNTS;
 import static io.belay.system.ReleaseShards.SECOND;
@@ -13,7 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,17 +27,22 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.belay.clock.Hlc;
 import io.belay.fixture.Child;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.Failures;
+import io.belay.fixture.JournalContent;
 import io.belay.kv.BelayStore;
 import io.belay.kv.ReplicaStatistics;
 import io.belay.kv.Result;
 import io.belay.kv.Shards;
 import io.belay.kv.Statistic;
+import io.belay.sbe.kv.KvPrepareDecoder;
 import io.belay.transport.Await;
+import io.belay.wire.Entry;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -121,6 +130,64 @@ class ReleasedShardsTest
         shards.execute(shards.planner().drain(THIRD, SECOND), (map) -> { });
         assertFormat(5, store, SECOND);
         assertEquals("[anna=100, ida=70, karl=101, paul=129]", ACCOUNTS.stream().map(store::get).toList().toString());
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    @Tag("slow")
+    void shouldNotUpgradeWhileAReleasedProcessServesOnlyASpareMarket(final Release release) throws IOException
+    {
+        startNodes(release);
+        List.of(ALPHA, BETA).forEach(cluster.stores()::serve);
+        try (Child released = Child.belayOn(release.classPath(), "kv", "serve", "--config", cluster.file(GAMMA).toString()))
+        {
+            final BelayStore store = cluster.stores().connect(STORE);
+            final Shards shards = store.shards();
+            Await.until("the move has ended", () -> !shards.map().isChanging(), cluster::log);
+            shards.execute(shards.planner().drain(SECOND, STORE), (map) -> { });
+            Await.until("gamma responds", () -> null != shards.statistics(SECOND).get(GAMMA), released::output);
+            Await.until("gamma has no shard", () -> Stream.of(STORE, THIRD).noneMatch(
+                (shard) -> shards.statistics(shard).containsKey(GAMMA)), released::output);
+
+            Failures.assertFails(
+                Result.NO_STORE, "node 'gamma' runs a version without format 5", () -> store.upgrade(5, Set.of()));
+        }
+    }
+
+    /** The release's own process uploads the logs and the snapshots. */
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    @Tag("slow")
+    void shouldRebuildTheBackupOfARelease(final Release release) throws IOException
+    {
+        release.unpack(ReleaseShards.ARCHIVE, directory);
+        final Path cold = Files.createDirectory(directory.resolve(ReleaseServices.COLD));
+        cluster = ReleaseShards.cluster(directory).withFiles().with("belay.files.cold", cold.toString());
+        cluster.start(GAMMA);
+        cluster.startNodes();
+        final JournalContent journal = JournalContent.of(directory.resolve(ALPHA));
+        try (Child uploader = Child.belayOn(release.classPath(), "files", "run", "--config", cluster.file(ALPHA).toString()))
+        {
+            uploader.awaitLine("READY");
+            Stream.of(STORE, SECOND, THIRD)
+                .forEach((shard) -> ReleaseServices.awaitUploaded(directory, shard, journal.frames(shard).size()));
+        }
+
+        // "third" ends before its last prepare, so "second" must end before the commit.
+        final long prepareHlc = journal.frames(THIRD).stream()
+            .filter((frame) -> KvPrepareDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(frame.bytes()), 0))
+            .mapToLong((frame) -> Entry.hlc(new UnsafeBuffer(frame.message()), 0)).max().orElseThrow();
+        cluster.destroySite();
+        expect(0, "omitted " + SECOND, belay("rebuild", cluster.directoryOf(ALPHA), "--from", cold, "--config",
+            cluster.file(ALPHA), "--accept-loss", "--node-id=1", "--to",
+            THIRD + "=" + Instant.ofEpochMilli(Hlc.millis(prepareHlc) - 1)));
+        cluster.start(GAMMA);
+        final BelayStore store = cluster.startAll().stores().connect(STORE);
+
+        Await.until("the move has ended", () -> !store.shards().map().isChanging(), cluster::log);
+        assertEquals("[anna=100, ida=100, karl=100, paul=100]", ACCOUNTS.stream().map(store::get).toList().toString());
+        ReleaseServices.assertSameContent(
+            String.join(" ", release.lines("shards.txt")), String.join(" ", ReleaseShards.otherKeys(store)));
     }
 
     private static void assertFormat(final long format, final BelayStore store, final String... shards)

@@ -8,19 +8,24 @@ import static io.belay.fixture.Commands.expect;
 import static io.belay.fixture.Commands.jsonValue;
 import static io.belay.fixture.StoreCalls.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.cli.kv.ShardCheckReport;
+import io.belay.files.cold.ColdTierStatus;
+import io.belay.files.cold.RecoveryPoint;
 import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import io.belay.fixture.StoreCalls;
 import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
 import io.belay.kv.Range;
+import io.belay.kv.Result;
 import io.belay.kv.ShardFinding.Kind;
 import io.belay.kv.internal.MapProgress;
 import io.belay.sbe.kv.KvCommitDecoder;
@@ -44,6 +49,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -198,6 +204,7 @@ class ShardRecoveryTest
             final CommandRun run = belay("files", "check", "--from", cold, "--market", "second", "--format", "json");
             return 0 == run.code() && Long.parseLong(jsonValue(run.out(), "lastTxid")) >= resolved;
         });
+        Await.until("it is the recovery point", () -> reportedTxid("second") >= resolved, cluster::log);
         uploader.close();
         final Path second = cold.resolve(MarketId.toHex(MarketId.of("second")));
         final Path earlier = Files.move(second, directory.resolve("earlier"));
@@ -205,6 +212,7 @@ class ShardRecoveryTest
         before.commit(new Batch().put("a", "2").put("n", "2").put("x", "2"));
         before.scan(Range.all());
         final long commit = txidOfLast(STORE, KvCommitDecoder.TEMPLATE_ID);
+        final byte[] inDoubt = frames(STORE).get((int)commit - 1).bytes();
         backUpAndDestroy();
         Files.move(second, directory.resolve("later"));
         Files.move(earlier, second);
@@ -214,7 +222,9 @@ class ShardRecoveryTest
         expect(0, "omitted " + STORE + " store=" + STORE + " firstTxid=" + commit + " ", restore(List.of()));
 
         final BelayStore store = cluster.stores().connect(STORE);
-        assertEquals("[a=1, n=1, x=1, y=alone]", store.scan(Range.all()).toString());
+        store.put("b", "later");
+        assertEquals(Result.ABORTED, store.resend(inDoubt).result());
+        assertEquals("[a=1, b=later, n=1, x=1, y=alone]", store.scan(Range.all()).toString());
         assertEquals(List.of(), findings(store));
 
         final long epoch = Entry.epoch(new UnsafeBuffer(frames(STORE).get(0).message()), 0);
@@ -233,11 +243,9 @@ class ShardRecoveryTest
         StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
         before.commit(new Batch().put("n", "2").put("y", "2"));
         before.scan(Range.all());
-        final long transferInMap = frames(STORE).stream().filter((frame) -> isMoving(frame.bytes()))
-            .mapToLong(JournalContent.Item::txid).max().orElseThrow();
 
         final CommandRun run =
-            rebuild(Map.of(STORE, transferInMap, "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID) - 1));
+            rebuild(Map.of(STORE, txidOfLastTransferInMap(), "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID) - 1));
 
         assertTrue(run.err().contains("store '" + STORE + "' is inconsistent at these txids"), run::err);
         final BelayStore store = cluster.stores().connect(STORE);
@@ -246,6 +254,41 @@ class ShardRecoveryTest
         assertTrue(findings(store).contains("STUCK_CHANGE third -"), () -> findings(store).toString());
         expect(1, "BROKEN_TRANSACTIONS", belay("kv", "shards", "--repair", "--config", cluster.file(ALPHA)));
         assertEquals("[a=1, n=2, x=1]", store.scan(Range.all()).toString());
+    }
+
+    /** The destination lacks only the mark, as it does if a mover of release 0.3.0 stops after the RELEASE. */
+    @Test
+    void shouldAcquireACompleteCopyWithoutTheMark()
+    {
+        final BelayStore before = cluster.stores().connect(STORE);
+        final String longValue = "0123456789".repeat(20_000);
+        StoreCalls.change(before, (planner) -> planner.split(bytes("m"), "second"));
+        before.commit(new Batch().put("n", "1").put("x", longValue).put("y", "1"));
+        before.put(bytes("z"), bytes("1"), Duration.ofDays(1));
+        before.delete("y");
+        StoreCalls.change(before, (planner) -> planner.split(bytes("w"), "third"));
+        rebuild(Map.of(STORE, txidOfLastTransferInMap(), "third", txidOfLast("third", KvImportDecoder.TEMPLATE_ID)));
+
+        final BelayStore store = cluster.stores().connect(STORE);
+        Await.until("the move has ended", () -> !store.shards().map().isChanging(), cluster::log);
+        assertEquals("third", store.shards().map().shardOf(bytes("x")));
+        assertEquals(List.of("1", longValue, "1"), store.scan(Range.all()).stream().map(Item::text).toList());
+        assertEquals(List.of(), findings(store));
+    }
+
+    /** Returns the recovery point that the status and the metrics show, or -1. */
+    private long reportedTxid(final String market)
+    {
+        final ColdTierStatus status = assertDoesNotThrow(() -> ColdTierStatus.read(cluster.directoryOf(ALPHA)));
+        final RecoveryPoint point = null == status ? null : status.markets().get(market);
+
+        return null != point && RecoveryPoint.State.OK == point.state() ? point.txid() : -1;
+    }
+
+    private long txidOfLastTransferInMap()
+    {
+        return frames(STORE).stream().filter((frame) -> isMoving(frame.bytes())).mapToLong(JournalContent.Item::txid).max()
+            .orElseThrow();
     }
 
     private static boolean isMoving(final byte[] payload)

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import io.belay.files.cold.FileSnapshots;
 import io.belay.files.cold.NodeSnapshots;
 import io.belay.files.cold.Rebuild;
+import io.belay.files.internal.StorePoints;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotFiles;
@@ -21,11 +22,11 @@ import io.belay.support.api.Internal;
  * @param directory the node's data directory.
  * @param owned     supplies the names of the markets that the node currently owns.
  * @param status    supplies the current status of the node's markets, by name.
- * @param stores    the markets of each sharded store.
+ * @param stores    finds the consistent point of each sharded store.
  */
 @Internal
 public record BackedUpNode(
-    Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status, List<List<String>> stores)
+    Path directory, Supplier<Set<String>> owned, Supplier<Map<String, MarketStatus>> status, List<StorePoints> stores)
 {
     /** Describes a node without sharded stores. */
     public BackedUpNode(final Path directory, final Supplier<Set<String>> owned, final Supplier<Map<String, MarketStatus>> status)

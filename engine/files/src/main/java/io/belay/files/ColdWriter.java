@@ -2,6 +2,7 @@ package io.belay.files;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.support.internal.log.Loggers;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -25,9 +27,11 @@ final class ColdWriter implements AutoCloseable
     private static final int NAMED_MARKETS_MAX = 10;
 
     private final ColdContext context;
-    private final StoreRecoveryPoints storePoints;
+    private final List<StoreRecoveryPoints> storePoints;
     private final PublishedFilesBackup filesBackup;
     private final SegmentStore checkStore;
+    /** Null without sharded stores. */
+    private final SegmentStore searchStore;
     private final List<SupervisedWorker> workers;
 
     /**
@@ -47,13 +51,18 @@ final class ColdWriter implements AutoCloseable
         IoUtil.delete(new FilesDirectory(config.directory()).spools().toFile(), true);
         context = new ColdContext(
             config, node, driverDirectory, rateLimiter, new BackupState(), Loggers.prefixed("cold tier: ", log));
-        storePoints = new StoreRecoveryPoints(node.stores());
+        storePoints = node.stores().stream().map((each) -> new StoreRecoveryPoints(each, config.cold().intervalNs())).toList();
         this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
-        workers = List.of(
+        searchStore = storePoints.isEmpty() ? null : config.coldTier().open();
+        workers = new ArrayList<>(List.of(
             new SupervisedWorker("cold tier", new ColdUploadSession(context, store), log),
             new SupervisedWorker("cold tier check", new ColdCheckSession(context, checkStore), log),
-            new SupervisedWorker("cold tier status", this::publish, log));
+            new SupervisedWorker("cold tier status", this::publish, log)));
+        if (null != searchStore)
+        {
+            workers.add(new SupervisedWorker("cold tier store points", this::findStorePoints, log));
+        }
     }
 
     /** Returns the workers. The caller starts and stops them. */
@@ -66,6 +75,35 @@ final class ColdWriter implements AutoCloseable
     boolean mayWrite()
     {
         return context.state().mayWrite;
+    }
+
+    private void findStorePoints(final SupervisedWorker worker)
+    {
+        while (!worker.isStopping())
+        {
+            Exception failure = null;
+            for (final StoreRecoveryPoints store : mayWrite() ? storePoints : List.<StoreRecoveryPoints>of())
+            {
+                try
+                {
+                    store.update(searchStore, context.state().recoveryPoints(System.currentTimeMillis(), Map.of()),
+                        System.nanoTime());
+                }
+                catch (final IOException | RuntimeException ex)
+                {
+                    failure = ex; // It must not delay the other stores.
+                }
+            }
+
+            if (null != failure)
+            {
+                worker.backOff(failure);
+                continue;
+            }
+
+            worker.onHealthy();
+            worker.sleep(PUBLISH_NS);
+        }
     }
 
     private void publish(final SupervisedWorker worker) throws IOException
@@ -87,7 +125,7 @@ final class ColdWriter implements AutoCloseable
         final long nowMs = System.currentTimeMillis();
         final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, nodeStatus());
         points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, filesBackup.status()));
-        storePoints.holdBack(points);
+        storePoints.forEach((store) -> store.holdBack(points));
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
             new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().intervalNs()), isRunning,
@@ -154,6 +192,6 @@ final class ColdWriter implements AutoCloseable
             context.log().log(WARNING, "cannot write the status file: " + SupervisedWorker.describe(ex));
         }
 
-        checkStore.close();
+        CloseHelper.closeAll(checkStore, searchStore);
     }
 }

@@ -1,63 +1,98 @@
 package io.belay.files;
 
-import java.util.Collection;
-import java.util.HashMap;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.StorePoints;
+import io.belay.files.store.SegmentStore;
 
 /**
- * Holds back the recovery points of a sharded store's markets. A rebuild leaves out the frames that depend on a frame which
- * another market has yet to upload, so only the frames from before the store's oldest pending entry are certain. Finding the
- * exact point would mean reading the logs back after every upload.
+ * The recovery points of one sharded store's markets. A rebuild leaves out the frames that depend on a frame which another market
+ * has yet to upload, perhaps on another machine, so only the cold tier can tell. One thread updates the points, and any may read
+ * them.
  */
 final class StoreRecoveryPoints
 {
-    private static final int UPLOADS_MAX = 10_000;
+    /** Each search lists all markets of the store, whose uploads may be spread over the interval. */
+    private static final int SEARCHES_PER_INTERVAL_MAX = 10;
 
-    private final Collection<List<String>> stores;
-    /** For each market, the txids that its uploads have reached, by the time of their last entry. */
-    private final Map<String, NavigableMap<Long, Long>> uploads = new HashMap<>();
+    private final StorePoints store;
+    private final long intervalNs;
+    private volatile Map<String, RecoveryPoint> found = Map.of();
+    /** Why the last search has failed, or empty. */
+    private volatile String problem = "";
+    /** The points of the single markets before the last search. */
+    private List<Upload> searched = List.of();
+    private long searchedNs;
 
-    /** @param stores the markets of each store. */
-    StoreRecoveryPoints(final Collection<List<String>> stores)
+    private record Upload(RecoveryPoint.State state, long txid)
     {
-        this.stores = stores;
+    }
+
+    /** @param intervalNs how often to look for the uploads of other machines while frames are left out. */
+    StoreRecoveryPoints(final StorePoints store, final long intervalNs)
+    {
+        this.store = store;
+        this.intervalNs = intervalNs;
+    }
+
+    /**
+     * Searches the cold tier if the store's point may have changed.
+     *
+     * @param own the points that the markets would have on their own.
+     */
+    void update(final SegmentStore objects, final Map<String, RecoveryPoint> own, final long nowNs) throws IOException
+    {
+        final List<Upload> uploads = store.markets().stream().map(own::get).filter(Objects::nonNull)
+            .map((point) -> new Upload(point.state(), point.txid())).toList();
+        final boolean isBehind = store.markets().stream().anyMatch((market) ->
+            own.containsKey(market) && !own.get(market).equals(inStore(market, own.get(market))));
+        final boolean isDue = uploads.equals(searched) ? isBehind && nowNs - searchedNs >= intervalNs :
+            searched.isEmpty() || nowNs - searchedNs >= intervalNs / SEARCHES_PER_INTERVAL_MAX;
+        if (!isDue)
+        {
+            return;
+        }
+
+        try
+        {
+            found = store.find(objects);
+            problem = "";
+            searched = uploads;
+            searchedNs = nowNs;
+        }
+        catch (final IOException | RuntimeException ex)
+        {
+            problem = "the consistent point of its store cannot be found: " + SupervisedWorker.describe(ex);
+            searched = List.of();
+            throw ex;
+        }
     }
 
     /** Replaces the points of the markets that are ahead of their store. */
     void holdBack(final Map<String, RecoveryPoint> points)
     {
-        for (final List<String> markets : stores)
-        {
-            final long pendingSinceMs = markets.stream().map(points::get).filter(Objects::nonNull)
-                .mapToLong(RecoveryPoint::pendingSinceMs).filter((ms) -> ms > 0).min().orElse(Long.MAX_VALUE);
-            markets.forEach((market) -> points.computeIfPresent(
-                market, (same, point) -> RecoveryPoint.State.OK == point.state() ? upTo(market, point, pendingSinceMs) : point));
-        }
+        store.markets().forEach((market) -> points.computeIfPresent(market, this::inStore));
     }
 
-    private RecoveryPoint upTo(final String market, final RecoveryPoint own, final long pendingSinceMs)
+    private RecoveryPoint inStore(final String market, final RecoveryPoint own)
     {
-        final NavigableMap<Long, Long> reached = uploads.computeIfAbsent(market, (same) -> new TreeMap<>());
-        reached.tailMap(own.timeMs(), true).clear();
-        if (reached.size() >= UPLOADS_MAX)
+        final RecoveryPoint point =
+            found.getOrDefault(market, RecoveryPoint.unknown("the consistent point of its store has not been found yet"));
+        if (0 == own.txid() || (RecoveryPoint.State.OK == point.state() && own.txid() <= point.txid()))
         {
-            reached.pollLastEntry();
+            return own;
         }
 
-        reached.put(own.timeMs(), own.txid());
-        final Map.Entry<Long, Long> certain = reached.floorEntry(pendingSinceMs);
-        if (null != certain)
-        {
-            reached.headMap(certain.getKey()).clear();
-        }
+        final boolean isOk = RecoveryPoint.State.OK == own.state();
 
-        return own.timeMs() <= pendingSinceMs ? own : new RecoveryPoint(own.state(), null == certain ? 0 : certain.getValue(),
-            null == certain ? pendingSinceMs : certain.getKey(), pendingSinceMs, own.reason());
+        return new RecoveryPoint(!isOk ? own.state() : problem.isEmpty() ? point.state() : RecoveryPoint.State.UNKNOWN,
+            point.txid(), point.timeMs(),
+            LongStream.of(own.pendingSinceMs(), point.pendingSinceMs()).filter((ms) -> ms > 0).min().orElse(0),
+            !own.reason().isEmpty() ? own.reason() : problem.isEmpty() ? point.reason() : problem);
     }
 }

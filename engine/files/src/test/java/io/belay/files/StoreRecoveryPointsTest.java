@@ -1,45 +1,90 @@
 package io.belay.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.StorePoints;
+import io.belay.files.store.SegmentStore;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-class StoreRecoveryPointsTest
+class StoreRecoveryPointsTest implements StorePoints
 {
-    private final StoreRecoveryPoints stores = new StoreRecoveryPoints(List.of(List.of("one", "two", "spare")));
+    private static final long INTERVAL_NS = 100;
 
-    private static RecoveryPoint point(final long txid, final long timeMs, final long pendingSinceMs)
+    private final StoreRecoveryPoints store = new StoreRecoveryPoints(this, INTERVAL_NS);
+    private RecoveryPoint inColdTier;
+    private int searchCount;
+
+    @Override
+    public List<String> markets()
     {
-        return new RecoveryPoint(RecoveryPoint.State.OK, txid, timeMs, pendingSinceMs, "");
+        return List.of("one", "elsewhere");
     }
 
-    private RecoveryPoint reportedOfOne(final RecoveryPoint one, final RecoveryPoint two)
+    @Override
+    public Map<String, RecoveryPoint> find(final SegmentStore objects) throws IOException
     {
-        final Map<String, RecoveryPoint> points = new TreeMap<>(Map.of("one", one, "two", two, "orders", one));
-        stores.holdBack(points);
-        assertEquals(two, points.get("two"));
-        assertEquals(one, points.get("orders"));
+        searchCount++;
+        if (null == inColdTier)
+        {
+            throw new IOException("no access");
+        }
+
+        return Map.of("one", inColdTier);
+    }
+
+    private static RecoveryPoint point(final long txid, final long pendingSinceMs)
+    {
+        return new RecoveryPoint(RecoveryPoint.State.OK, txid, 100 * txid, pendingSinceMs, "");
+    }
+
+    private RecoveryPoint reported(final RecoveryPoint own)
+    {
+        final Map<String, RecoveryPoint> points = new TreeMap<>(Map.of("one", own, "orders", own));
+        store.holdBack(points);
+        assertEquals(own, points.get("orders"));
 
         return points.get("one");
     }
 
-    @Test
-    void shouldNotReportFramesAfterTheOldestPendingEntryOfTheStore()
+    private RecoveryPoint updated(final RecoveryPoint own, final long nowNs) throws IOException
     {
-        assertEquals(point(10, 1000, 0), reportedOfOne(point(10, 1000, 0), point(5, 900, 1500)));
-        assertEquals(point(10, 1000, 1500), reportedOfOne(point(20, 2000, 0), point(5, 900, 1500)));
-        assertEquals(point(20, 2000, 2500), reportedOfOne(point(30, 3000, 3100), point(6, 2400, 2500)));
-        assertEquals(point(30, 3000, 0), reportedOfOne(point(30, 3000, 0), point(7, 2500, 0)));
+        store.update(null, Map.of("one", own), nowNs);
+
+        return reported(own);
     }
 
     @Test
-    void shouldPromiseNoTxidThatItHasNotSeenInTime()
+    void shouldFollowTheUploadsOfOtherMachinesOnlyWhileFramesAreLeftOut() throws IOException
     {
-        assertEquals(point(0, 1500, 1500), reportedOfOne(point(20, 2000, 0), point(5, 900, 1500)));
+        inColdTier = point(10, 1100);
+        assertEquals(point(10, 1100), updated(point(20, 2100), 0));
+        inColdTier = point(20, 0);
+        assertEquals(point(10, 1100), updated(point(20, 0), INTERVAL_NS - 1));
+        assertEquals(point(20, 0), updated(point(20, 0), INTERVAL_NS));
+        assertEquals(point(20, 2100), updated(point(20, 2100), 9 * INTERVAL_NS));
+        assertEquals(2, searchCount);
+    }
+
+    @Test
+    void shouldReportNoTxidThatItHasNotFound() throws IOException
+    {
+        assertEquals(RecoveryPoint.State.UNKNOWN, reported(point(10, 0)).state());
+        inColdTier = point(10, 0);
+        assertEquals(point(10, 0), updated(point(10, 0), 0));
+        assertEquals(point(10, 0), reported(point(20, 0)));
+
+        inColdTier = null;
+        assertThrows(IOException.class, () -> updated(point(20, 0), INTERVAL_NS));
+        assertEquals(RecoveryPoint.State.UNKNOWN, reported(point(20, 0)).state());
+        assertEquals(10, reported(point(20, 0)).txid());
+        inColdTier = point(20, 0);
+        assertEquals(point(20, 0), updated(point(20, 0), INTERVAL_NS + 1));
     }
 }

@@ -188,8 +188,7 @@ public final class FilesSettings
             () -> rows.get().filter(NodeStatus.Market::isOwner).map(NodeStatus.Market::name).collect(Collectors.toSet()),
             () -> rows.get().collect(
                 Collectors.toMap(NodeStatus.Market::name,
-                (row) -> new BackedUpNode.MarketStatus(row.epoch(), row.committedTxid()))),
-            List.copyOf(shardedStores().values()));
+                (row) -> new BackedUpNode.MarketStatus(row.epoch(), row.committedTxid()))));
     }
 
     /**

@@ -22,13 +22,9 @@ import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
 import io.belay.clock.Hlc;
 import io.belay.files.PublishedFilesCheck;
-import io.belay.files.cold.HistoryChoice;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
-import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.ObjectCheck;
-import io.belay.files.cold.RebuildGoal;
-import io.belay.files.cold.RebuildPlan;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
@@ -62,7 +58,8 @@ import picocli.CommandLine.Spec;
             "runs on any machine, even while the cold tier is being written.",
         "",
         "By default it lists the objects and reads a few headers, which finds missing and empty objects. --deep also finds " +
-            "corrupt objects. If belay.files.market is set, the check also finds missing published files."},
+            "corrupt objects. If belay.files.market is set, the check also finds missing published files. To find the " +
+            "consistent point of a configured sharded store, it reads a snapshot of each shard and the later frames."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:no problem was found",
@@ -97,7 +94,7 @@ final class FilesCheckCommand implements Callable<Integer>
     /** The markets that were reported as corrupt, or as anything but {@code ok}. */
     private final Set<String> unreadable = new HashSet<>();
     /** Where a rebuild would end the markets of the sharded stores. */
-    private final Map<String, MarketPlan.Point> storePoints = new HashMap<>();
+    private final Map<String, RecoveryPoint> storePoints = new HashMap<>();
     private Line line;
     private Progress progress;
     private long checkedBytes;
@@ -140,32 +137,18 @@ final class FilesCheckCommand implements Callable<Integer>
             ExitCodes.NEGATIVE : ExitCodes.OK;
     }
 
-    /** Plans a rebuild of the stores. An unused spare market need not be in the cold tier. */
     private void findStorePoints(final SegmentStore store, final Map<String, List<String>> stores) throws IOException
     {
         stores.values().removeIf((shards) -> !markets.isEmpty() && shards.stream().noneMatch(markets::contains));
-        if (stores.isEmpty())
+        for (final Map.Entry<String, List<String>> each : stores.entrySet())
         {
-            return;
-        }
-
-        final List<String> shards = stores.values().stream().flatMap(List::stream).toList();
-        final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(shards, List.of(), List.of(),
-            (market) -> new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, false), (market) -> HistoryChoice.NONE), true);
-        plan.markets().keySet().removeIf(plan::isEmpty);
-        for (final StorePoint point : StorePoint.applyTo(plan, stores, (market) -> false))
-        {
-            for (final String market : point.plannedTxids().keySet())
+            final StorePointFinder finder = new StorePointFinder(each.getKey(), each.getValue());
+            storePoints.putAll(finder.find(store));
+            if (null != finder.point() && finder.point().lacksOverlap())
             {
-                if (!plan.refused().contains(market))
-                {
-                    storePoints.put(market, plan.markets().get(market).plan().last());
-                }
+                spec.commandLine().getErr().println("belay: " + RebuildReport.overlapWarning(each.getKey()));
             }
         }
-
-        plan.refused().forEach((market) -> spec.commandLine().getErr().println("belay: WARNING the store of market '" + market +
-            "' has no known consistent point, and its markets may end earlier: see 'belay rebuild --dry-run'"));
     }
 
     private void checkAll(final SegmentStore store, final List<String> expected) throws IOException
@@ -365,9 +348,20 @@ final class FilesCheckCommand implements Callable<Integer>
         if (RecoveryPoint.State.OK == point.state())
         {
             line.number("firstTxid", firstTxid);
-            final MarketPlan.Point inStore = storePoints.get(market);
-            line.number("lastTxid", null == inStore ? point.txid() : inStore.txid());
-            line.word("lastTime", HlcText.instant(null == inStore ? Hlc.of(point.timeMs(), 0) : inStore.hlc()));
+            final RecoveryPoint inStore = storePoints.getOrDefault(market, point);
+            final RecoveryPoint reached = RecoveryPoint.State.OK == inStore.state() ? inStore : point;
+            line.number("lastTxid", reached.txid());
+            line.word("lastTime", HlcText.instant(Hlc.of(reached.timeMs(), 0)));
+            if (reached.txid() < point.txid())
+            {
+                line.number("storedTxid", point.txid());
+            }
+
+            if (RecoveryPoint.State.OK != inStore.state())
+            {
+                spec.commandLine().getErr()
+                    .println("belay: WARNING market '" + market + "' may end earlier: " + inStore.reason());
+            }
         }
         else
         {

@@ -84,7 +84,9 @@ public final class FilesCommand implements Callable<Integer>
 
         RunningProcess(final FilesSettings settings, final FilesConfig config, final System.Logger log) throws IOException
         {
-            final BackedUpNode node = settings.localNode();
+            final BackedUpNode local = settings.localNode();
+            final BackedUpNode node = null == local ? null :
+                new BackedUpNode(local.directory(), local.owned(), local.status(), StorePointFinder.of(settings.shardedStores()));
             final String driverDirectory = settings.driverDirectory();
             driver = BelayDriver.launchWhereNoneRuns(driverDirectory, settings.link());
             try

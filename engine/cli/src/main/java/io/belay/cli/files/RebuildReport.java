@@ -184,9 +184,14 @@ final class RebuildReport
         warnAboutMarkets("WARNING " + store + " may be inconsistent without ", point.omitted(), "");
         if (point.lacksOverlap())
         {
-            warn("WARNING " + store + " may be inconsistent: the cold tier lacks frames from the last minutes before its end, " +
-                "and the transactions and moves in a snapshot cannot be checked");
+            warn(overlapWarning(point.store));
         }
+    }
+
+    static String overlapWarning(final String store)
+    {
+        return "WARNING store '" + store + "' may be inconsistent: the cold tier lacks the frames before a snapshot that may " +
+            "be newer than the end of another shard. To keep more frames, set belay.files.cold.keep";
     }
 
     private void leftOut(final StorePoint point, final String market, final StoreCut.Stop stop)
@@ -199,7 +204,8 @@ final class RebuildReport
         line.word("firstTime", HlcText.instant(stop.hlc()));
         print();
         warn("market '" + market + "' ends early to keep store '" + point.store + "' consistent: it has " + describe(stop) +
-            ". Txids " + stop.txid() + " to " + lastTxid + " are left out, and stay in the cold tier");
+            ". Txids " + stop.txid() + " to " + lastTxid + " are left out, and stay in the cold tier until retention " +
+            "deletes the frames before them");
     }
 
     private static String describe(final StoreCut.Stop stop)

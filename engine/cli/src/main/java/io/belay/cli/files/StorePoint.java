@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,10 @@ final class StorePoint
     private final RebuildPlan plan;
     private final Map<String, ShardLog> logs = new LinkedHashMap<>();
     private final Map<String, Long> plannedTxids = new TreeMap<>();
+    /** The epoch in which each planned market ends. */
+    private final Map<String, Long> epochs = new HashMap<>();
     private Map<String, StoreCut.Stop> stops = Map.of();
+    private StoreCut cut;
     private boolean lacksOverlap;
     private boolean isApplied;
     private boolean breaksTransactions;
@@ -52,7 +56,7 @@ final class StorePoint
         for (final Map.Entry<String, List<String>> store : stores.entrySet())
         {
             final StorePoint point = new StorePoint(store.getKey(), store.getValue(), plan);
-            if (point.findAndApply(store.getValue().stream().anyMatch(isFixed)))
+            if (point.findAndApply(store.getValue().stream().anyMatch(isFixed), null))
             {
                 points.add(point);
             }
@@ -61,14 +65,37 @@ final class StorePoint
         return points;
     }
 
-    private boolean findAndApply(final boolean isFixed) throws IOException
+    /**
+     * Ends the planned markets of one store at its point. Returns null if one of them cannot be rebuilt, or if none is planned.
+     *
+     * @param earlier a point of the same backup whose entries need not be read again, or null. It cannot be used a second time.
+     */
+    static StorePoint after(final StorePoint earlier, final RebuildPlan plan, final String store, final List<String> markets)
+        throws IOException
+    {
+        final StorePoint point = new StorePoint(store, markets, plan);
+
+        return point.findAndApply(false, earlier) ? point : null;
+    }
+
+    private boolean findAndApply(final boolean isFixed, final StorePoint earlier) throws IOException
     {
         for (int attempt = 1; Collections.disjoint(markets, plan.refused()) && !planned().isEmpty(); attempt++)
         {
             try
             {
-                find();
-                breaksTransactions = isFixed && !stops.isEmpty() && StoreCut.breaksTransactions(markets.get(0), logs);
+                for (final PlannedMarket market : planned())
+                {
+                    plannedTxids.put(market.name(), market.plan().last().txid());
+                    epochs.put(market.name(), market.plan().end().lastEpoch());
+                }
+
+                if (1 < attempt || null == earlier || !extend(earlier))
+                {
+                    find();
+                }
+
+                breaksTransactions = isFixed && !stops.isEmpty() && cut.breaksTransactions();
                 isApplied = !isFixed;
                 for (final PlannedMarket market : isFixed ? List.<PlannedMarket>of() : planned())
                 {
@@ -96,41 +123,82 @@ final class StorePoint
         return plan.markets().values().stream().filter((market) -> markets.contains(market.name())).toList();
     }
 
-    /** Reads the logs from snapshots well before their ends, and from earlier ones if the point turns out to be near those. */
+    /** Returns false unless the logs continue those of the earlier point. In another epoch they might not. */
+    private boolean extend(final StorePoint earlier) throws IOException
+    {
+        if (null == earlier.cut || !epochs.equals(earlier.epochs) ||
+            plannedTxids.keySet().stream().anyMatch((market) -> plannedTxids.get(market) < earlier.plannedTxids.get(market)))
+        {
+            return false;
+        }
+
+        for (final PlannedMarket market : planned())
+        {
+            logs.put(market.name(), logOf(market.plan()));
+        }
+
+        addEmptyLogs();
+        cut = earlier.cut;
+        stops = cut.extend(logs);
+        lacksOverlap = earlier.lacksOverlap;
+
+        return null != stops;
+    }
+
+    /**
+     * Reads the logs from snapshots well before their ends, and from earlier ones if the point turns out to be near those. If a
+     * wrong clock has made a snapshot look older than it is, they are read from their beginnings.
+     */
     private void find() throws IOException
     {
         long earliestEnd = Long.MAX_VALUE;
         for (final PlannedMarket market : planned())
         {
-            earliestEnd = Math.min(earliestEnd, market.plan().last().hlc());
-            plannedTxids.put(market.name(), market.plan().last().txid());
+            // A spare market may have been idle for ever. A move to it would show in the snapshot of its source.
+            earliestEnd = 0 == market.plan().last().txid() ? earliestEnd : Math.min(earliestEnd, market.plan().last().hlc());
         }
 
         List<Long> starts = List.of();
-        while (!starts.equals(openLogs(earliestEnd - StoreCut.OVERLAP)))
+        boolean isCovered = true;
+        boolean trustsTimestamps = true;
+        while (!starts.equals(openLogs(trustsTimestamps ? earliestEnd - StoreCut.OVERLAP : 0)))
         {
             starts = starts();
-            stops = logs.size() > 1 ? StoreCut.find(markets.get(0), logs) : Map.of();
+            cut = logs.size() > 1 ? new StoreCut(markets.get(0), logs) : null;
+            stops = null == cut ? Map.of() : cut.find();
+            isCovered = null == cut || cut.coversSnapshots();
+            trustsTimestamps &= isCovered;
             earliestEnd = stops.values().stream().mapToLong(StoreCut.Stop::hlc).reduce(earliestEnd, Math::min);
         }
 
         final long latestStart = earliestEnd - StoreCut.OVERLAP;
-        lacksOverlap = logs.size() > 1 && starts.stream().anyMatch((hlc) -> hlc > latestStart);
+        lacksOverlap = !isCovered || (logs.size() > 1 && starts.stream().anyMatch((hlc) -> hlc > latestStart));
     }
 
     private List<Long> openLogs(final long latestStart) throws IOException
     {
         for (final PlannedMarket market : planned())
         {
-            final MarketPlan tail = market.plan().startingBy(latestStart);
-            final long lastPosition = tail.last().position();
-            logs.put(market.name(),
-                new ShardLog(tail.txidBefore(), tail.hlcBefore(), () -> tail.openEntries(lastPosition, markets.size())));
+            logs.put(market.name(), logOf(market.plan().startingBy(latestStart)));
         }
 
-        markets.stream().filter(plan::isEmpty).forEach((market) -> logs.put(market, ShardLog.EMPTY));
+        addEmptyLogs();
 
         return starts();
+    }
+
+    private ShardLog logOf(final MarketPlan tail) throws IOException
+    {
+        final long lastPosition = tail.last().position();
+        final int marketCount = markets.size();
+
+        return new ShardLog(tail.positionBefore(), tail.txidBefore(), tail.hlcBefore(), tail::openState,
+            (from) -> tail.openEntries(from, lastPosition, marketCount));
+    }
+
+    private void addEmptyLogs()
+    {
+        markets.stream().filter(plan::isEmpty).forEach((market) -> logs.put(market, ShardLog.EMPTY));
     }
 
     private List<Long> starts()

@@ -192,6 +192,12 @@ public final class MarketPlan
         return null == base ? start.txidBefore() : base.head.numbers().txid();
     }
 
+    /** Returns the position of the last entry that is not replayed, or 0 if the plan starts at the beginning. */
+    public long positionBefore()
+    {
+        return from() - 1;
+    }
+
     /** Returns the timestamp up to which entries are not replayed, or 0 if the plan starts at the beginning. */
     public long hlcBefore()
     {
@@ -325,13 +331,13 @@ public final class MarketPlan
     }
 
     /**
-     * Opens the entries from the first replayed one up to a position.
+     * Opens the entries between two positions, inclusive. Reading fails if the first one has been pruned.
      *
      * @param marketCount the number of markets that are read together.
      */
-    public Archive.Entries openEntries(final long lastPosition, final int marketCount)
+    public Archive.Entries openEntries(final long firstPosition, final long lastPosition, final int marketCount)
     {
-        return new RelistingEntries(store, this, lastPosition, MergedEntries.rangeLength(marketCount));
+        return new RelistingEntries(store, this, firstPosition, lastPosition, MergedEntries.rangeLength(marketCount));
     }
 
     /** Returns whether this plan can continue from the entries of the market that a journal already contains. */

@@ -177,7 +177,15 @@ public final class RebuildPlan
     {
         final PlannedMarket market = new PlannedMarket(store, name, request.goals.apply(name), request.choices.apply(name));
         markets.put(name, market);
-        attempt(name, isListed ? () -> market.update(listing.getOrDefault(MarketId.of(name), List.of())) : market::update);
+        attempt(name, () ->
+        {
+            if (!isListed)
+            {
+                listing.put(MarketId.of(name), ObjectName.list(store, MarketId.of(name), 0));
+            }
+
+            market.update(listing.getOrDefault(MarketId.of(name), List.of()));
+        });
     }
 
     private void rejectCompetingClusters() throws IOException
@@ -239,7 +247,8 @@ public final class RebuildPlan
     public boolean isEmpty(final String market)
     {
         return createdLater.contains(market) ||
-            (isListed && listing.getOrDefault(MarketId.of(market), List.of()).stream().noneMatch(ObjectName::hasEntries));
+            ((isListed || listing.containsKey(MarketId.of(market))) &&
+            listing.getOrDefault(MarketId.of(market), List.of()).stream().noneMatch(ObjectName::hasEntries));
     }
 
     /**

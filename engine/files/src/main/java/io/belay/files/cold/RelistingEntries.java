@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import io.belay.fanout.Archive;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
+import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 
 /** Reads the entries of a plan. If a running writer merges an object meanwhile, it continues in the object that replaces it. */
@@ -18,13 +19,14 @@ final class RelistingEntries implements Archive.Entries
     private RunReader reader;
     private long position;
 
-    RelistingEntries(final SegmentStore store, final MarketPlan plan, final long lastPosition, final long rangeLength)
+    RelistingEntries(
+        final SegmentStore store, final MarketPlan plan, final long from, final long lastPosition, final long rangeLength)
     {
         this.store = store;
         this.plan = plan;
         this.lastPosition = lastPosition;
         this.rangeLength = rangeLength;
-        position = plan.from();
+        position = from;
         reader = plan.read(position, rangeLength);
     }
 
@@ -50,6 +52,11 @@ final class RelistingEntries implements Archive.Entries
                 .filter((each) -> each.first() <= position && lastPosition <= each.last()).findFirst().orElseThrow(() -> ex);
             reader = new RunReader(store, run.from(position).pieces(), position, rangeLength);
             entry = reader.next();
+        }
+
+        if (null == entry || Entry.position(entry, 0) != position)
+        {
+            throw new NoSuchFileException(store.toString(), null, "position " + position + " of a market has been pruned");
         }
 
         position++;

@@ -1,4 +1,4 @@
-/** The cold tier as a source for the repair of a journal. */
+/** Connects the cold tier to the repair of a journal, and to the key-value store. */
 @Internal
 package io.belay.files.internal;
 

@@ -179,7 +179,7 @@ class MarketPlanTest extends ColdRig
     {
         node.put(store, 1, 30);
         node.put(store, 31, 40);
-        try (Archive.Entries entries = plan(ALL).openEntries(35, 2))
+        try (Archive.Entries entries = plan(ALL).openEntries(1, 35, 2))
         {
             store.objects.pollLastEntry();
             node.put(store, 31, 50);

@@ -1,6 +1,8 @@
 package io.belay.kv.backup;
 
 import io.belay.kv.internal.MapProgress;
+import io.belay.kv.wire.Holding;
+import io.belay.kv.wire.RangeTable;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.KvMapDecoder;
 import io.belay.sbe.kv.KvRangeStepDecoder;
@@ -8,8 +10,11 @@ import io.belay.sbe.kv.MessageHeaderDecoder;
 import io.belay.sbe.kv.RangeStep;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -25,29 +30,49 @@ final class MoveOrder
 {
     static final String SUBJECT = "a move";
 
+    private final Collection<ShardCursor> all;
     private final Function<String, ShardCursor> shards;
+    private final ShardCursor first;
+    /** The highest number of a step in each shard's cut. */
+    private final Map<ShardCursor, Long> lastTransfers = new HashMap<>();
     private final Set<Step> seen = new HashSet<>();
     private final List<Release> releases = new ArrayList<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvRangeStepDecoder stepFrame = new KvRangeStepDecoder();
     private final KvMapDecoder mapFrame = new KvMapDecoder();
     private MapProgress map = MapProgress.NONE;
-    /** The timestamp of the frame that has first named the map's transfer. */
-    private long transferHlc;
+    /** The time of the frame that has first named the map's transfer. */
+    private ShardCursor.Time transferTime;
+    /** The number of the last step with which a repair has given a range a holder. Earlier transfers are over. */
+    private long lastRepair;
 
     private record Step(ShardCursor shard, RangeStep step, long transfer)
     {
     }
 
     /** A RELEASE in the cut. */
-    record Release(ShardCursor source, long txid, long hlc, ShardCursor destination, long transfer)
+    record Release(ShardCursor source, long txid, ShardCursor.Time time, ShardCursor destination, long transfer)
     {
     }
 
     /** @param shards returns a shard by its market or its name in frames, or null if its log is unknown. */
-    MoveOrder(final Function<String, ShardCursor> shards)
+    MoveOrder(final Collection<ShardCursor> all, final Function<String, ShardCursor> shards)
     {
+        this.all = all;
         this.shards = shards;
+        first = shards.apply(StoreFormat.FIRST_SHARD);
+        if (null != first)
+        {
+            map = first.snapshot.map;
+            transferTime = first.time();
+        }
+
+        for (final ShardCursor shard : all)
+        {
+            lastTransfers.put(shard, shard.snapshot.table.lastTransfer());
+            shard.snapshot.table.holdings().values().stream().filter((holding) -> Holding.Status.FENCED == holding.status())
+                .forEach((holding) -> seen.add(new Step(shard, RangeStep.FENCE, holding.transfer())));
+        }
     }
 
     /** Like {@link TransactionOrder#admit}. */
@@ -64,14 +89,42 @@ final class MoveOrder
     /** Returns the releases in the cut whose destinations are not known to have all keys. */
     List<Release> releasesWithoutCopy()
     {
-        return releases.stream().filter((release) -> !has(release.destination, RangeStep.ACQUIRE, release.transfer) &&
-            !has(release.destination, RangeStep.CANCEL, StoreFormat.copiedMark(release.transfer)) &&
-            !release.destination.mayOmit(release.hlc) && !release.source.hasLost(release.hlc)).toList();
+        return releases.stream().filter((release) -> !hasCopy(release.destination, release.transfer) &&
+            !release.destination.mayLack(release.time) && !release.source.hasLost(release.time)).toList();
+    }
+
+    /** The mark of a complete copy has the next number, and any other step with a higher number follows the transfer's end. */
+    private boolean hasCopy(final ShardCursor destination, final long transfer)
+    {
+        return lastTransfers.get(destination) > transfer || hasEnded(destination, RangeStep.ACQUIRE, transfer);
+    }
+
+    private boolean hasEnded(final ShardCursor shard, final RangeStep lastStep, final long transfer)
+    {
+        return has(shard, lastStep, transfer) || lastRepair > transfer || shard.snapshot.hasEnded(transfer);
     }
 
     private boolean has(final ShardCursor shard, final RangeStep step, final long transfer)
     {
         return seen.contains(new Step(shard, step, transfer));
+    }
+
+    /** Returns whether the cut has the causes of the steps and of the map in the snapshots, which cannot be left out. */
+    boolean coversSnapshots()
+    {
+        return all.stream().allMatch(this::coversSnapshot) && seen.stream().noneMatch((step) -> null != first &&
+            RangeStep.FENCE == step.step && step.transfer <= first.snapshot.map.version() && step.transfer != map.transfer() &&
+            !has(step.shard, RangeStep.RELEASE, step.transfer) && !hasEnded(step.shard, RangeStep.CANCEL, step.transfer) &&
+            lastTransfers.get(step.shard) == step.transfer);
+    }
+
+    private boolean coversSnapshot(final ShardCursor shard)
+    {
+        final RangeTable table = shard.snapshot.table;
+
+        return (null == first || table.lastTransfer() <= StoreFormat.copiedMark(map.version())) &&
+            table.holdings().values().stream().filter((holding) -> 0 != holding.until()).allMatch((holding) ->
+            null == shards.apply(holding.successor()) || hasCopy(shards.apply(holding.successor()), holding.transfer()));
     }
 
     private Wait onStep(final ShardCursor shard, final boolean isForced)
@@ -89,14 +142,15 @@ final class MoveOrder
 
         // A source rejects the RELEASE of a transfer that it has cancelled.
         if (seen.add(new Step(shard, step, transfer)) && RangeStep.RELEASE == step && null != peer &&
-            !has(shard, RangeStep.CANCEL, transfer))
+            !hasEnded(shard, RangeStep.CANCEL, transfer))
         {
-            releases.add(new Release(shard, shard.txid() + 1, shard.nextHlc(), peer, transfer));
+            releases.add(new Release(shard, shard.txid() + 1, shard.nextTime(), peer, transfer));
         }
 
-        if (RangeStep.RECLAIM == step)
+        lastTransfers.merge(shard, transfer, Math::max);
+        if (RangeStep.RECLAIM == step || RangeStep.ADOPT == step)
         {
-            releases.removeIf((release) -> shard == release.source);
+            lastRepair = Math.max(lastRepair, transfer);
         }
 
         return null;
@@ -107,8 +161,7 @@ final class MoveOrder
         final long transfer = stepFrame.transfer();
         final long timestamp = stepFrame.timestamp();
         final boolean marksCopy = RangeStep.CANCEL == step && 0 != timestamp && StoreFormat.copiedMark(timestamp) == transfer;
-        final ShardCursor first = shards.apply(StoreFormat.FIRST_SHARD);
-        if (null != first && !marksCopy && map.version() < transfer && !first.mayOmit(shard.nextHlc()))
+        if (null != first && !marksCopy && map.version() < transfer && !first.mayLack(shard.nextTime()))
         {
             return first;
         }
@@ -122,7 +175,7 @@ final class MoveOrder
         final byte[] bytes = new byte[mapFrame.wrapAndApplyHeader(shard.payload, 0, header).shardMapLength()];
         mapFrame.getShardMap(bytes, 0, bytes.length);
         final MapProgress next = MapProgress.decode(bytes);
-        if (null == next || next.version() <= map.version() || shard != shards.apply(StoreFormat.FIRST_SHARD))
+        if (null == next || next.version() <= map.version() || shard != first)
         {
             return null; // The compare-and-set has failed.
         }
@@ -130,13 +183,13 @@ final class MoveOrder
         if (next.transfer() != map.transfer())
         {
             final ShardCursor awaited =
-                isForced || 0 == map.transfer() || shard.hasLost(transferHlc) ? null : awaitedByMap(next, shard.nextHlc());
+                isForced || 0 == map.transfer() || shard.hasLost(transferTime) ? null : awaitedByMap(next, shard.nextHlc());
             if (null != awaited)
             {
                 return new Wait(awaited, SUBJECT);
             }
 
-            transferHlc = shard.nextHlc();
+            transferTime = shard.nextTime();
         }
 
         map = next;
@@ -151,8 +204,9 @@ final class MoveOrder
         final ShardCursor source = shards.apply(map.source());
         final ShardCursor destination = shards.apply(map.destination());
         final ShardCursor shard = hasMoved ? destination : source;
-        final boolean isEnded = null == shard || has(shard, hasMoved ? RangeStep.ACQUIRE : RangeStep.CANCEL, map.transfer());
-        final boolean isLost = Stream.of(source, destination).anyMatch((each) -> null != each && each.hasLost(transferHlc));
+        final boolean isEnded =
+            null == shard || hasEnded(shard, hasMoved ? RangeStep.ACQUIRE : RangeStep.CANCEL, map.transfer());
+        final boolean isLost = Stream.of(source, destination).anyMatch((each) -> null != each && each.hasLost(transferTime));
 
         return isEnded || isLost || shard.mayOmit(hlc) ? null : shard;
     }

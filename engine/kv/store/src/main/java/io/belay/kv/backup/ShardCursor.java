@@ -23,25 +23,40 @@ final class ShardCursor implements AutoCloseable
     final String market;
     /** The payload of the next entry, if that is a frame. */
     final UnsafeBuffer payload = new UnsafeBuffer(0, 0);
-    private final ShardLog log;
+    final ShardSnapshot snapshot;
+    private final long hlcBefore;
     private Archive.Entries entries;
     private DirectBuffer next;
     private int template;
+    private long position;
     private long txid;
     private long hlc;
     private long lossHlc;
+    private int lossCount;
 
-    ShardCursor(final String market, final ShardLog log)
+    /**
+     * When something has happened in a shard.
+     *
+     * @param lossCount the number of earlier epochs that were forced with {@code --accept-loss}.
+     */
+    record Time(long hlc, int lossCount)
     {
-        this.market = market;
-        this.log = log;
-        txid = log.txidBefore();
-        hlc = log.hlcBefore();
     }
 
-    void open() throws IOException
+    ShardCursor(final String market, final ShardLog log, final ShardSnapshot snapshot)
     {
-        entries = log.entries().get();
+        this.market = market;
+        this.snapshot = snapshot;
+        hlcBefore = log.hlcBefore();
+        position = log.positionBefore();
+        txid = log.txidBefore();
+        hlc = hlcBefore;
+    }
+
+    /** Opens the entries after the cut. */
+    void open(final ShardLog log) throws IOException
+    {
+        entries = log.entries().apply(position + 1);
         read();
     }
 
@@ -59,12 +74,14 @@ final class ShardCursor implements AutoCloseable
     /** Adds the next entry to the cut. */
     void advance() throws IOException
     {
+        position = Entry.position(next, 0);
         txid = Entry.lastTxid(next, 0);
         hlc = nextHlc();
         if (Entry.EPOCH_START == Entry.templateId(next, 0) && BooleanType.T ==
             new EpochStartDecoder().wrap(next, Entry.HEADER_LENGTH, Entry.blockLength(next, 0), 0).lossAccepted())
         {
             lossHlc = hlc;
+            lossCount++;
         }
 
         read();
@@ -92,30 +109,51 @@ final class ShardCursor implements AutoCloseable
         return txid;
     }
 
+    /** Returns the time of the last entry in the cut. */
+    Time time()
+    {
+        return new Time(hlc, lossCount);
+    }
+
+    Time nextTime()
+    {
+        return new Time(nextHlc(), lossCount);
+    }
+
     /** Returns whether no frame after the cut can have a commit timestamp up to the given one. */
     boolean isPast(final long timestamp)
     {
-        return hlc > timestamp;
+        return hlc > timestamp || snapshot.clock >= timestamp;
+    }
+
+    /** Returns whether a frame from about this time may be among those that are neither read nor covered by a snapshot. */
+    boolean mayOmit(final long timestamp)
+    {
+        return !snapshot.isKnown && timestamp <= hlcBefore + LEAD_MAX;
     }
 
     /**
-     * Returns whether waiting for a frame from about this time could be in vain: it may precede the entries that are read, or an
-     * operator has accepted its loss. Ending the other shards there would discard everything that has happened since.
+     * Returns whether waiting for a frame from before another shard's time could be in vain. Ending that shard there would
+     * discard everything that has happened since.
      */
-    boolean mayOmit(final long timestamp)
+    boolean mayLack(final Time time)
     {
-        return hasLost(timestamp) || (0 != log.hlcBefore() && timestamp <= log.hlcBefore() + LEAD_MAX);
+        return hasLost(time) || mayOmit(time.hlc);
     }
 
-    /** Returns whether the cut has an epoch that was forced with {@code --accept-loss} after a timestamp. */
-    boolean hasLost(final long timestamp)
+    /**
+     * Returns whether the cut has an epoch that was forced with {@code --accept-loss} after a time of any shard. A rebuild forces
+     * one in each shard, so the counts tell what has followed it even if this shard's clock is ahead.
+     */
+    boolean hasLost(final Time time)
     {
-        return timestamp <= lossHlc;
+        return time.hlc <= lossHlc && time.lossCount < lossCount;
     }
 
     @Override
     public void close()
     {
         CloseHelper.close(entries);
+        entries = null;
     }
 }

@@ -4,30 +4,32 @@ import io.belay.kv.wire.StoreFormat;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Finds the newest consistent cut of a store's logs: the longest beginning of each log such that every transaction and move is
  * whole or absent once the store has run on them.
  * <p>
  * All logs are read together, and a frame joins the cut once the frames that have caused it have joined. Frames are matched by
- * their ids and are not applied, so neither the clocks nor the size of the store matter.
+ * their ids and are not applied. The snapshots before the logs supply the transactions and moves that were in progress.
  */
 public final class StoreCut
 {
     /** How long before the cut the logs should begin. It covers the clock differences at which shards still work together. */
     public static final long OVERLAP = 5 * ShardCursor.LEAD_MAX / 2;
 
+    private final String first;
+    private final Map<String, ShardLog> logs;
+    private final Map<String, ShardSnapshot> snapshots = new HashMap<>();
     private final Map<String, ShardCursor> shards = new LinkedHashMap<>();
     private final Map<ShardCursor, Wait> waits = new LinkedHashMap<>();
-    private final Map<String, Stop> limits;
-    private final TransactionOrder transactions;
-    private final MoveOrder moves;
+    private final Map<String, Stop> limits = new HashMap<>();
+    private TransactionOrder transactions;
+    private MoveOrder moves;
 
     /**
      * The first frame of a market that is not in the cut.
@@ -39,59 +41,97 @@ public final class StoreCut
     {
     }
 
-    private StoreCut(
-        final String first, final Map<String, ShardLog> logs, final Map<String, Stop> limits, final boolean checksMoves)
-    {
-        this.limits = limits;
-        logs.forEach((market, log) -> shards.put(market, new ShardCursor(market, log)));
-        transactions = new TransactionOrder((name) -> shard(name, first), logs.size());
-        moves = checksMoves ? new MoveOrder((name) -> shard(name, first)) : null;
-    }
-
     /**
-     * Finds the cut.
+     * Reads the snapshots.
      *
      * @param first the market of the first shard.
      * @param logs  the logs by market. Work with a market that has no log here is assumed to be whole.
-     * @return where to stop, for each market that must end before its log does.
      */
-    public static Map<String, Stop> find(final String first, final Map<String, ShardLog> logs) throws IOException
+    public StoreCut(final String first, final Map<String, ShardLog> logs) throws IOException
     {
-        final Map<String, Stop> limits = new HashMap<>();
+        this.first = first;
+        this.logs = new LinkedHashMap<>(logs);
+        for (final Map.Entry<String, ShardLog> log : logs.entrySet())
+        {
+            snapshots.put(log.getKey(), ShardSnapshot.read(log.getKey(), log.getValue()));
+        }
+    }
+
+    /** Finds the cut, and returns where to stop, for each market that must end before its log does. */
+    public Map<String, Stop> find() throws IOException
+    {
+        limits.clear();
         while (true)
         {
-            final StoreCut cut = new StoreCut(first, logs, limits, true);
-            final Map<String, Stop> stops = cut.run();
-            final List<MoveOrder.Release> releases = cut.moves.releasesWithoutCopy();
+            rewind(true);
+            final Map<String, Stop> stops = run(logs);
+            final List<MoveOrder.Release> releases = moves.releasesWithoutCopy();
             if (releases.isEmpty())
             {
                 return stops;
             }
 
             releases.forEach((release) -> limits.merge(release.source().market,
-                new Stop(release.txid(), release.hlc(), MoveOrder.SUBJECT, release.destination().market),
+                new Stop(release.txid(), release.time().hlc(), MoveOrder.SUBJECT, release.destination().market),
                 (one, other) -> one.txid <= other.txid ? one : other));
         }
     }
 
-    /** Returns whether the whole logs may have a transaction that only some of its shards would keep. */
-    public static boolean breaksTransactions(final String first, final Map<String, ShardLog> logs) throws IOException
+    /**
+     * Moves the cut that {@link #find} has found forward, reading only the entries after it.
+     *
+     * @param longer the same logs with later ends.
+     * @return like {@link #find}; or null if this object has read too far, and must be replaced.
+     */
+    public Map<String, Stop> extend(final Map<String, ShardLog> longer) throws IOException
     {
-        return !new StoreCut(first, logs, Map.of(), false).run().isEmpty();
+        limits.clear();
+        final Map<String, Stop> stops = run(longer);
+
+        return moves.releasesWithoutCopy().isEmpty() ? stops : null;
     }
 
-    private ShardCursor shard(final String name, final String first)
+    /**
+     * Returns whether the cut that was found is known to have the causes of what the snapshots contain. A transaction raises the
+     * clocks of its shards, so that holds for it if no snapshot's clock is ahead of another shard's cut.
+     */
+    public boolean coversSnapshots()
+    {
+        final long clock = snapshots.values().stream().mapToLong((snapshot) -> snapshot.clock).max().orElse(0);
+
+        return moves.coversSnapshots() &&
+            shards.values().stream().allMatch((shard) -> shard.snapshot.isKnown && (0 == shard.txid() || shard.isPast(clock)));
+    }
+
+    /** Returns whether the whole logs may have a transaction that only some of its shards would keep. Discards the cut. */
+    public boolean breaksTransactions() throws IOException
+    {
+        limits.clear();
+        rewind(false);
+
+        return !run(logs).isEmpty();
+    }
+
+    private void rewind(final boolean checksMoves)
+    {
+        waits.clear();
+        logs.forEach((market, log) -> shards.put(market, new ShardCursor(market, log, snapshots.get(market))));
+        transactions = new TransactionOrder(shards.values(), this::shard);
+        moves = checksMoves ? new MoveOrder(shards.values(), this::shard) : null;
+    }
+
+    private ShardCursor shard(final String name)
     {
         return shards.get(StoreFormat.FIRST_SHARD.equals(name) ? first : name);
     }
 
-    private Map<String, Stop> run() throws IOException
+    private Map<String, Stop> run(final Map<String, ShardLog> sources) throws IOException
     {
         try
         {
             for (final ShardCursor shard : shards.values())
             {
-                shard.open();
+                shard.open(sources.get(shard.market));
             }
 
             boolean hasAdvanced = true;
@@ -150,20 +190,23 @@ public final class StoreCut
     }
 
     /**
-     * Causes precede their effects, so shards wait for each other only if a frame was lost earlier. An earlier cut would not
-     * bring it back. Returns whether there was such a cycle.
+     * Causes precede their effects, so shards wait for each other only if a wait is doubtful, or if a frame was lost earlier. An
+     * earlier cut would not bring it back. Returns whether there was such a cycle.
      */
     private boolean breakCycle() throws IOException
     {
         for (final ShardCursor start : shards.values())
         {
-            final Set<ShardCursor> visited = new HashSet<>();
+            final List<ShardCursor> path = new ArrayList<>();
             for (ShardCursor shard = start; waits.containsKey(shard); shard = waits.get(shard).shard())
             {
-                if (!visited.add(shard))
+                if (path.contains(shard))
                 {
-                    return advance(shard, true);
+                    return advance(path.subList(path.indexOf(shard), path.size()).stream()
+                        .filter((each) -> waits.get(each).isDoubtful()).findFirst().orElse(shard), true);
                 }
+
+                path.add(shard);
             }
         }
 

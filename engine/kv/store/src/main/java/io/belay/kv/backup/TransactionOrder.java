@@ -12,11 +12,12 @@ import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.ByteOrder;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -26,12 +27,14 @@ import java.util.function.Function;
 final class TransactionOrder
 {
     private static final String SUBJECT = "a transaction";
-    /** Bounds the memory. By the time that a transaction is dropped, the timestamps show that it is in the cut. */
+    /** Bounds the memory, because nothing ends a rejected frame. The locks of committed transactions are never dropped. */
     private static final int REMEMBERED_MAX = 1 << 18;
 
     private final Function<String, ShardCursor> shards;
     private final int rememberedPerShard;
     private final Map<ShardCursor, Seen> seen = new HashMap<>();
+    /** For each committed transaction, the secondaries whose resolve is not in the cut, with the time since when it is due. */
+    private final Map<TransactionId, Map<ShardCursor, ShardCursor.Time>> unresolved = new HashMap<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvPrepareDecoder prepare = new KvPrepareDecoder();
     private final KvCommitDecoder commit = new KvCommitDecoder();
@@ -40,25 +43,41 @@ final class TransactionOrder
     private final KvTransactionDecoder command = new KvTransactionDecoder();
     private final UnsafeBuffer field = new UnsafeBuffer(0, 0);
 
-    private record Id(long start, long client, long sequence)
-    {
-    }
-
     /** The recent transactions in the cut of one shard. */
     private static final class Seen
     {
         /** The primary of each transaction that is prepared and not resolved. */
-        final Map<Id, String> prepared = new LinkedHashMap<>();
-        final Map<Id, Boolean> resolved = new LinkedHashMap<>();
-        /** The secondaries of each commit, until its decision is removed. */
-        final Map<Id, List<String>> committed = new LinkedHashMap<>();
+        final Map<TransactionId, String> prepared = new LinkedHashMap<>();
+        final Map<TransactionId, Boolean> resolved = new LinkedHashMap<>();
+        final Map<TransactionId, Boolean> committed = new LinkedHashMap<>();
+        /** The time of the last resolve, for each transaction whose commit timestamp the shard may have refused. */
+        final Map<TransactionId, Long> refused = new LinkedHashMap<>();
     }
 
     /** @param shards returns a shard by its name in frames, or null if its log is unknown. */
-    TransactionOrder(final Function<String, ShardCursor> shards, final int shardCount)
+    TransactionOrder(final Collection<ShardCursor> all, final Function<String, ShardCursor> shards)
     {
         this.shards = shards;
-        rememberedPerShard = REMEMBERED_MAX / Math.max(1, shardCount);
+        rememberedPerShard = REMEMBERED_MAX / Math.max(1, all.size());
+        all.forEach(this::onSnapshot);
+    }
+
+    private void onSnapshot(final ShardCursor shard)
+    {
+        seenIn(shard).prepared.putAll(shard.snapshot.intents);
+        shard.snapshot.decisions.forEach((id, decision) ->
+        {
+            seenIn(shard).committed.put(id, Boolean.TRUE);
+            // A secondary that has passed the commit timestamp has resolved, unless it still has the lock.
+            decision.secondaries().stream().map(shards).filter(Objects::nonNull)
+                .filter((secondary) -> secondary.snapshot.intents.containsKey(id) || mayFollow(secondary, decision.timestamp()))
+                .forEach((secondary) -> awaitResolve(secondary, id));
+        });
+    }
+
+    private void awaitResolve(final ShardCursor secondary, final TransactionId id)
+    {
+        unresolved.computeIfAbsent(id, (same) -> new LinkedHashMap<>()).putIfAbsent(secondary, secondary.time());
     }
 
     /**
@@ -84,7 +103,7 @@ final class TransactionOrder
         return seen.computeIfAbsent(shard, (same) -> new Seen());
     }
 
-    private <T> void remember(final Map<Id, T> recent, final Id id, final T value)
+    private <T> void remember(final Map<TransactionId, T> recent, final TransactionId id, final T value)
     {
         recent.putIfAbsent(id, value);
         if (recent.size() > rememberedPerShard)
@@ -109,7 +128,8 @@ final class TransactionOrder
     {
         final String primary = prepare.wrapAndApplyHeader(shard.payload, 0, header).primary();
         prepare.wrapCommand(field);
-        final Id id = wrapCommand() ? new Id(prepare.primaryStart(), command.client(), prepare.primarySequence()) : null;
+        final TransactionId id =
+            wrapCommand() ? new TransactionId(prepare.primaryStart(), command.client(), prepare.primarySequence()) : null;
         if (null != id && !seenIn(shard).resolved.containsKey(id))
         {
             remember(seenIn(shard).prepared, id, primary);
@@ -127,7 +147,7 @@ final class TransactionOrder
             return null;
         }
 
-        final Id id = new Id(command.start(), command.client(), command.sequence());
+        final TransactionId id = new TransactionId(command.start(), command.client(), command.sequence());
         for (final String name : secondaries)
         {
             final ShardCursor secondary = shards.apply(name);
@@ -137,12 +157,14 @@ final class TransactionOrder
             }
         }
 
-        remember(seenIn(shard).committed, id, secondaries);
+        remember(seenIn(shard).committed, id, Boolean.TRUE);
+        secondaries.stream().map(shards).filter((secondary) -> null != secondary && seenIn(secondary).prepared.containsKey(id))
+            .forEach((secondary) -> awaitResolve(secondary, id));
 
         return null;
     }
 
-    private boolean isPrepared(final ShardCursor secondary, final Id id)
+    private boolean isPrepared(final ShardCursor secondary, final TransactionId id)
     {
         return seenIn(secondary).prepared.containsKey(id) || seenIn(secondary).resolved.containsKey(id);
     }
@@ -156,7 +178,7 @@ final class TransactionOrder
     private Wait onResolve(final ShardCursor shard, final boolean isForced)
     {
         final long timestamp = resolve.wrapAndApplyHeader(shard.payload, 0, header).timestamp();
-        final Id id = new Id(resolve.start(), resolve.client(), resolve.sequence());
+        final TransactionId id = new TransactionId(resolve.start(), resolve.client(), resolve.sequence());
         final String name = seenIn(shard).prepared.get(id);
         final ShardCursor primary = null == name || 0 == timestamp ? null : shards.apply(name);
         if (!isForced && null != primary && !seenIn(primary).committed.containsKey(id) && mayFollow(primary, timestamp))
@@ -164,8 +186,18 @@ final class TransactionOrder
             return new Wait(primary, SUBJECT);
         }
 
+        // After a clock jump during the transaction, the secondary keeps its locks until it can reach the commit timestamp.
+        if (null != name && timestamp - ShardCursor.LEAD_MAX > Math.max(shard.nextHlc(), id.start()) && !shard.isPast(timestamp))
+        {
+            seenIn(shard).refused.remove(id);
+            remember(seenIn(shard).refused, id, shard.nextHlc());
+            return null;
+        }
+
         seenIn(shard).prepared.remove(id);
+        seenIn(shard).refused.remove(id);
         remember(seenIn(shard).resolved, id, Boolean.TRUE);
+        unresolved.computeIfPresent(id, (same, due) -> null != due.remove(shard) && due.isEmpty() ? null : due);
 
         return null;
     }
@@ -176,20 +208,21 @@ final class TransactionOrder
         forget.wrapAndApplyHeader(shard.payload, 0, header).wrapIds(field);
         for (int offset = 0; offset + StoreFormat.ID_LENGTH <= field.capacity(); offset += StoreFormat.ID_LENGTH)
         {
-            final Id id = new Id(field.getLong(offset, ByteOrder.BIG_ENDIAN),
-                field.getLong(offset + Long.BYTES, ByteOrder.BIG_ENDIAN),
-                field.getLong(offset + 2 * Long.BYTES, ByteOrder.BIG_ENDIAN));
-            for (final String name : seenIn(shard).committed.getOrDefault(id, List.of()))
+            final TransactionId id = TransactionId.decode(field, offset);
+            for (final Map.Entry<ShardCursor, ShardCursor.Time> due : unresolved.getOrDefault(id, Map.of()).entrySet())
             {
-                final ShardCursor secondary = shards.apply(name);
-                if (!isForced && null != secondary && seenIn(secondary).prepared.containsKey(id) &&
-                    !secondary.hasLost(shard.nextHlc()))
+                final ShardCursor secondary = due.getKey();
+                final Long refusedHlc = seenIn(secondary).refused.get(id);
+                // A lock resolver would have repeated a resolve that was really refused.
+                final boolean isResolved = null != refusedHlc && secondary.time().hlc() > refusedHlc + ShardCursor.LEAD_MAX;
+                final boolean isLost = secondary.hasLost(new ShardCursor.Time(shard.nextHlc(), due.getValue().lossCount()));
+                if (!isForced && !isResolved && !isLost)
                 {
-                    return new Wait(secondary, SUBJECT);
+                    return new Wait(secondary, SUBJECT, null != refusedHlc);
                 }
             }
 
-            seenIn(shard).committed.replace(id, List.of());
+            unresolved.remove(id);
         }
 
         return null;

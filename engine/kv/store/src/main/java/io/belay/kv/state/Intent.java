@@ -54,6 +54,12 @@ public final class Intent
             ops.isRange() ? new UnsafeBuffer(Keys.copy(ops.value)) : null, ops.isWrite());
     }
 
+    /** Returns the primary that an entry names. */
+    public static String primaryOf(final DirectBuffer entry)
+    {
+        return wrap(entry, new CommandOps());
+    }
+
     /** Wraps the operations of an entry, and returns its primary. */
     static String wrap(final DirectBuffer entry, final CommandOps ops)
     {

@@ -14,12 +14,17 @@ import java.util.function.Function;
 /** The replicated routing state of a shard: its range table, its unroutable ranges and, in the first shard, the shard map. */
 public final class ShardRouting
 {
+    /** The key of the range table in {@link Table#ROUTING}. */
+    public static final byte RANGES_KEY = 'R';
+    /** The key of the shard map. */
+    public static final byte MAP_KEY = 'M';
+
     /** The shard map is opaque to a shard, except that it begins with its version and with whether an operation is pending. */
     static final int MAP_HEAD_LENGTH = Long.BYTES + 1;
 
-    private final DirectBuffer rangesKey = new UnsafeBuffer(new byte[]{ 'R' });
+    private final DirectBuffer rangesKey = new UnsafeBuffer(new byte[]{ RANGES_KEY });
     private final DirectBuffer unroutableKey = new UnsafeBuffer(new byte[]{ 'U' });
-    private final DirectBuffer mapKey = new UnsafeBuffer(new byte[]{ 'M' });
+    private final DirectBuffer mapKey = new UnsafeBuffer(new byte[]{ MAP_KEY });
     private final VersionedStore store;
     private RangeTable table;
     private UnroutableRanges unroutable;

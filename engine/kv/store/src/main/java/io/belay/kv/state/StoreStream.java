@@ -36,6 +36,13 @@ public final class StoreStream
     private static final int BUFFER_BYTES = 1 << 16;
     private static final List<Table> IN_ORDER = Stream.of(Table.values()).sorted(Comparator.comparingInt(Table::number)).toList();
 
+    /** Receives the entries of a stream. The buffers are valid only during the call. */
+    @FunctionalInterface
+    public interface EntryHandler
+    {
+        void onEntry(Table table, DirectBuffer key, DirectBuffer value);
+    }
+
     private StoreStream()
     {
     }
@@ -162,10 +169,16 @@ public final class StoreStream
      */
     public static void load(final InputStream source, final long marketId, final OrderedStore target) throws IOException
     {
-        read(source, marketId, target);
+        read(source, marketId, target::put);
     }
 
-    private static ShardState read(final InputStream source, final long marketId, final OrderedStore target) throws IOException
+    /**
+     * Passes the entries of a stream to a handler, and returns its state.
+     *
+     * @param target null to read only the state.
+     * @throws CorruptStoreException as for {@link #load}.
+     */
+    public static ShardState read(final InputStream source, final long marketId, final EntryHandler target) throws IOException
     {
         final DataInputStream in = new DataInputStream(new BufferedInputStream(source, BUFFER_BYTES));
         if (!Arrays.equals(MAGIC, in.readNBytes(MAGIC.length)))
@@ -190,13 +203,13 @@ public final class StoreStream
         }
     }
 
-    private static ShardState readEntries(final DataInputStream in, final long marketId, final OrderedStore target)
+    private static ShardState readEntries(final DataInputStream in, final long marketId, final EntryHandler target)
         throws IOException
     {
         final ShardState sum = new ShardState();
         final ScratchBuffer keyBuffer = new ScratchBuffer(ScratchBuffer.KEY_BYTES);
-        final ScratchBuffer valueBuffer = new ScratchBuffer(null == target ? STATE_BYTES_MAX : ScratchBuffer.VALUE_BYTES);
-        final byte[] bytes = new byte[valueBuffer.buffer.capacity() + ScratchBuffer.KEY_BYTES];
+        ScratchBuffer valueBuffer = new ScratchBuffer(STATE_BYTES_MAX);
+        byte[] bytes = new byte[valueBuffer.buffer.capacity() + ScratchBuffer.KEY_BYTES];
         final ScratchBuffer lastKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
         final ScratchBuffer sortKeyBuffer = new ScratchBuffer(1 + ScratchBuffer.KEY_BYTES);
         DirectBuffer last = lastKeyBuffer.first(0);
@@ -206,6 +219,12 @@ public final class StoreStream
             final int keyLength = in.readUnsignedShort();
             final int valueLength = in.readInt();
             requireLengths(keyLength, valueLength);
+            if (null != target && valueLength > valueBuffer.buffer.capacity())
+            {
+                valueBuffer = new ScratchBuffer(ScratchBuffer.VALUE_BYTES);
+                bytes = new byte[ScratchBuffer.VALUE_BYTES + ScratchBuffer.KEY_BYTES];
+            }
+
             final int lastNumber = null != state && state.isUpgraded() ? IN_ORDER.size() - 1 : Table.ANSWERS.number();
             if (number > lastNumber || (null == state) != (0 == number) || valueLength > valueBuffer.buffer.capacity())
             {
@@ -230,7 +249,7 @@ public final class StoreStream
 
             last = lastKeyBuffer.copy(0, sortKey);
             sum.count(0 == number ? 0 : 1, IN_ORDER.get(number), keyBuffer.first(keyLength), valueBuffer.first(valueLength));
-            target.put(IN_ORDER.get(number), keyBuffer.first(keyLength), valueBuffer.first(valueLength));
+            target.onEntry(IN_ORDER.get(number), keyBuffer.first(keyLength), valueBuffer.first(valueLength));
         }
 
         requireEqual(state, sum);
