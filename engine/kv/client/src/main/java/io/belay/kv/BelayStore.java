@@ -824,7 +824,7 @@ public final class BelayStore extends Reads implements AutoCloseable
         return connection.withLock(() ->
         {
             final Answer answer = connection.requireDone(StoreUpgrade.run(connection, format, nodesWithoutReplica));
-            connection.first.replicas.onFormat(format);
+            connection.first.onUpgraded(format);
 
             return answer;
         });

@@ -87,6 +87,13 @@ final class ShardConnection implements ReplicaSelector.Listener
         return count;
     }
 
+    /** Makes the next command use a format, even if no duty cycle precedes it. */
+    void onUpgraded(final int format)
+    {
+        replicas.onFormat(format);
+        pendingCommands.update(replicas.isUpgraded(), replicas.presentTimestamp());
+    }
+
     /** The second half of a duty cycle, which sends what the responses of all shards have caused. */
     void send(final long nowNs)
     {
