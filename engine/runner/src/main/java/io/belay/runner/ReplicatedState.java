@@ -16,7 +16,7 @@ final class ReplicatedState
 
     static final int HLC_COUNTER_BITS = 16;
     private static final long DIGEST_MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
-    /** As {@code Hlc.AFTER_JUMP}. The runner does not depend on that library. */
+    /** As {@code Hlc.AFTER_JUMP}. The runner does not depend on that library; {@code RunnerTimestampsTest} compares them. */
     static final long AFTER_JUMP = 0x8000;
 
     final GatewayTable gateways = new GatewayTable();
