@@ -19,6 +19,8 @@ final class IdleClocks
     private static final long AGE_MS_MAX = 1_000;
     /** Limits the waits for statuses and for each append. After that, the view keeps its older timestamp. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Limits all waits of a read for the shards that it does not need. It waits that long once in each of their outages. */
+    private static final long OTHER_SHARDS_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** How long a shard is left alone after its clock could not be raised. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -47,8 +49,9 @@ final class IdleClocks
         final Range range = null == spanned ? Range.all() : spanned;
         final List<ShardConnection> shards = connection.router.routes().valuesIn(range.from, range.to).stream().distinct()
             .map(connection.router::shard).toList();
+        final long patienceNs = null == spanned ? OTHER_SHARDS_NS : TIMEOUT_NS;
         connection.requestStatus(shards);
-        connection.await((timeNs) -> shards.stream().allMatch((each) -> hasResponded(each, timeNs)), TIMEOUT_NS);
+        connection.await((timeNs) -> shards.stream().allMatch((each) -> hasResponded(each, timeNs, patienceNs)), patienceNs);
         shard.isClockChecked = true;
         shard.clockCheckedNs = nowNs;
 
@@ -59,33 +62,52 @@ final class IdleClocks
         }
 
         // A shard without an owner could not reach the new timestamp, and must stay readable.
-        if (!haveOwners(connection, shards) || !raise(connection, shard, highest))
+        final long waitNs = null == spanned ? patienceNs - (connection.nanoTime() - nowNs) : TIMEOUT_NS;
+        final boolean haveOwners = haveOwners(connection, shards, null != spanned, waitNs);
+        if (haveOwners ? !raise(connection, shard, highest) : null != spanned)
         {
             shard.clockCheckedNs = connection.nanoTime() + PAUSE_NS;
         }
 
-        return true;
+        return haveOwners;
     }
 
-    private static boolean hasResponded(final ShardConnection shard, final long nowNs)
+    /** A replica that stays silent is waited for only once, because its status stays pending. */
+    private static boolean hasResponded(final ShardConnection shard, final long nowNs, final long patienceNs)
     {
-        return (shard.hasOwner() && !shard.replicas.selected().isStatusPending()) ||
-            shard.replicas.connections().stream().noneMatch((replica) -> replica.isStatusExpected(nowNs, TIMEOUT_NS));
+        return isOwnerResponding(shard) ||
+            shard.replicas.connections().stream().noneMatch((replica) -> replica.isStatusExpected(nowNs, patienceNs));
     }
 
-    /** Only a linearizable read shows whether a standby's shard has an owner. Shards without any replica do not matter. */
-    private static boolean haveOwners(final Connection connection, final List<ShardConnection> shards)
+    private static boolean isOwnerResponding(final ShardConnection shard)
     {
-        final List<Inspection> reads = shards.stream().filter((shard) -> null != shard.replicas.selected() && !shard.hasOwner())
-            .map((shard) -> new Inspection(shard, ReadSubject.RANGES, ReadMode.CURRENT)).toList();
-        try
+        return shard.hasOwner() && !shard.replicas.selected().isStatusPending();
+    }
+
+    /**
+     * Only a linearizable read shows whether a standby's shard has an owner. Shards without any replica do not matter. A read
+     * without a response stays pending, and until it ends only those who need that shard wait for it again.
+     */
+    private static boolean haveOwners(
+        final Connection connection, final List<ShardConnection> shards, final boolean needsAll, final long waitNs)
+    {
+        final List<ShardConnection> doubtful =
+            shards.stream().filter((shard) -> null != shard.replicas.selected() && !isOwnerResponding(shard)).toList();
+        if (!needsAll && doubtful.stream().anyMatch(IdleClocks::isProbePending))
         {
-            return connection.await((nowNs) -> reads.stream().allMatch(Inspection::isDone), TIMEOUT_NS);
+            return false;
         }
-        finally
-        {
-            reads.forEach(Inspection::cancel);
-        }
+
+        doubtful.stream().filter((shard) -> !isProbePending(shard))
+            .forEach((shard) -> shard.ownerProbe = new Inspection(shard, ReadSubject.RANGES, ReadMode.CURRENT));
+
+        return doubtful.isEmpty() ||
+            connection.await((nowNs) -> doubtful.stream().noneMatch(IdleClocks::isProbePending), Math.max(0, waitNs));
+    }
+
+    private static boolean isProbePending(final ShardConnection shard)
+    {
+        return null != shard.ownerProbe && !shard.ownerProbe.isDone();
     }
 
     private static boolean raise(final Connection connection, final ShardConnection shard, final long timestamp)

@@ -37,6 +37,8 @@ final class ShardConnection implements ReplicaSelector.Listener
     /** Whether, and when, {@link IdleClocks} has compared this shard's clock with the others. */
     boolean isClockChecked;
     long clockCheckedNs;
+    /** The read by which {@link IdleClocks} waits for the shard to have an owner, or null. */
+    Inspection ownerProbe;
     private final ShardRouter router;
     private boolean hasLogOpened;
     /** Whether, and since when, a command has been waiting for the shard to become writable. */
