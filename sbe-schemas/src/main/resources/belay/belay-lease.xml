@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
-<!-- Messages of read leases, between an owner and its replicas. They are not part of belay-wal.xml, because that schema is stored
+<!-- Messages of read leases and of clocks, between nodes. They are not part of belay-wal.xml, because that schema is stored
      in the header of every cycle file, and these messages are never stored. -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.belay.sbe.lease" id="8" version="0" semanticVersion="1.0"
@@ -27,5 +27,12 @@
     <field name="sendTimeMs" id="4" type="int64"/>
     <field name="journalId" id="5" type="uint64"/>
     <field name="session" id="6" type="uint64"/>
+  </sbe:message>
+  <!-- 0xA0D2 -->
+  <sbe:message name="ClockReport" id="41170" description="Node to node, every second: the sender's wall clock, or a store's timestamps">
+    <field name="marketId" id="1" type="uint64" description="The first market of a store; 0: the wall clock"/>
+    <field name="timeMs" id="2" type="int64" description="For a store, the highest timestamp that the sender has issued in a shard"/>
+    <field name="fromNodeId" id="3" type="uint16"/>
+    <field name="toNodeId" id="4" type="uint16"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -31,6 +31,8 @@ public final class Features
     public static final long OUTCOME_RANGE = 1L << 7;
     /** RunnerReadiness, between nodes. */
     public static final long RUNNER_READINESS = 1L << 8;
+    /** ClockReport, between nodes. */
+    public static final long CLOCK_REPORT = 1L << 9;
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;

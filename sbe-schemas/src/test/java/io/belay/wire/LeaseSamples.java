@@ -1,11 +1,12 @@
 package io.belay.wire;
 
+import io.belay.sbe.lease.ClockReportEncoder;
 import io.belay.sbe.lease.MessageHeaderEncoder;
 import io.belay.sbe.lease.ReadLeaseGrantEncoder;
 import io.belay.sbe.lease.ReadLeaseRequestEncoder;
 import org.agrona.MutableDirectBuffer;
 
-/** The messages of read leases. */
+/** The messages of read leases and of clocks. */
 final class LeaseSamples
 {
     private final SampleMessages samples;
@@ -20,6 +21,17 @@ final class LeaseSamples
     {
         samples.add("lease/ReadLeaseRequest", this::request);
         samples.add("lease/ReadLeaseGrant", this::grant);
+        samples.add("lease/ClockReport", this::clockReport);
+    }
+
+    private int clockReport(final MutableDirectBuffer buffer)
+    {
+        return new ClockReportEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .marketId(samples.nextLong())
+            .timeMs(samples.nextLong())
+            .fromNodeId(1)
+            .toNodeId(2)
+            .limit();
     }
 
     private int request(final MutableDirectBuffer buffer)

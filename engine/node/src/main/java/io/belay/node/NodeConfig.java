@@ -128,6 +128,7 @@ import java.util.stream.Collectors;
  * @param requiresServices    whether the cluster is at risk while one of them is not running ({@code belay.services.required}).
  * @param stateMachines       the output market, or an empty string, of each declared state machine
  *                            ({@code belay.state.machines}).
+ * @param firstShards         for each market of a store that has several, the first one ({@code belay.kv.NAME.markets}).
  */
 @PublicApi
 public record NodeConfig(
@@ -173,7 +174,8 @@ public record NodeConfig(
     int poolFiles,
     Set<String> services,
     boolean requiresServices,
-    Map<String, String> stateMachines)
+    Map<String, String> stateMachines,
+    Map<String, String> firstShards)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -311,7 +313,7 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of());
+            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of(), Map.of());
     }
 
     /**
@@ -399,7 +401,8 @@ public record NodeConfig(
             settings.count("belay.journal.pool.files", Integer.toString(POOL_FILES_DEFAULT), 0, JournalPool.FILES_MAX),
             servicesOf(settings, name),
             settings.flag(MachineService.REQUIRED_KEY, false),
-            MachineKeys.read(settings, markets));
+            MachineKeys.read(settings, markets),
+            new KvKeys(settings).firstShards());
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         RedisKeys.check(settings);

@@ -438,6 +438,13 @@ class NodeConfigTest
     }
 
     @Test
+    void shouldKnowTheFirstShardOfEachStoreThatHasSeveralMarkets()
+    {
+        assertEquals(Map.of("a", "b", "b", "b"), new ConfigText().with("belay.markets", "a,b,c")
+            .with("belay.kv.first.markets", "b,a").with("belay.kv.second.markets", "c").read().firstShards());
+    }
+
+    @Test
     void shouldEnableLeaseReadsForTheMarketOfEachStoreUnlessTheyAreDisabled()
     {
         assertEquals(Map.of(), new ConfigText().read().leaseReads());

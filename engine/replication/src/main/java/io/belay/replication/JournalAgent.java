@@ -132,6 +132,11 @@ public final class JournalAgent implements Agent
         return core.backgroundSyncCount();
     }
 
+    void announceClockReports()
+    {
+        acks.announceClockReports();
+    }
+
     void announceRepair()
     {
         acks.announceRepair();

@@ -15,6 +15,7 @@ import io.belay.replication.feed.CatchUp;
 import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.WalPublisher;
+import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
@@ -152,6 +153,12 @@ public final class OwnerAgent implements Agent
     public void arbiter(final Arbiter arbiter)
     {
         node.arbiter = arbiter;
+    }
+
+    /** See {@link Replication#compareClocks}. */
+    void compareClocks(final NodeClocks clocks)
+    {
+        node.clocks = clocks;
     }
 
     /** Sets the event listener. Must be called before the agent starts. */

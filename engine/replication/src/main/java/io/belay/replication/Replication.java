@@ -12,6 +12,7 @@ import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.journal.internal.PendingRepair;
+import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
@@ -93,6 +94,17 @@ public final class Replication
     public void arbiter(final Arbiter arbiter)
     {
         ownerAgent.arbiter(arbiter);
+    }
+
+    /**
+     * Makes this node compare its clocks with those of the other nodes. Must be called before markets are added.
+     *
+     * @param clocks has the guard that is the wall clock of this node's hybrid logical clock.
+     */
+    public void compareClocks(final NodeClocks clocks)
+    {
+        ownerAgent.compareClocks(clocks);
+        journalAgent.announceClockReports();
     }
 
     /**

@@ -147,6 +147,16 @@ public final class KvKeys
         return stores;
     }
 
+    /** Returns the market of the first shard for each market of the stores that have several. */
+    public Map<String, String> firstShards()
+    {
+        final Map<String, String> firstShards = new HashMap<>();
+        stores.stream().filter((store) -> store.markets().size() > 1)
+            .forEach((store) -> store.markets().forEach((market) -> firstShards.put(market, store.markets().get(0))));
+
+        return Map.copyOf(firstShards);
+    }
+
     public List<NodeAddresses> nodes()
     {
         return nodes;

@@ -58,7 +58,9 @@ public record Event(
         /** A journal file or a snapshot was found to be corrupt, unreadable or missing. */
         DAMAGED,
         /** A damaged file was repaired, replaced or deleted. The duration is the time since the damage was found. */
-        REPAIRED;
+        REPAIRED,
+        /** The timestamps ceased to follow the wall clock, or follow it again. The duration is the time in between. */
+        CLOCK;
 
         /** Returns the name under which this kind is stored and printed. */
         public String storedName()

@@ -64,6 +64,12 @@ final class MarketEvents implements OwnerEvents
     }
 
     @Override
+    public void onClock(final String what, final String cause, final long durationNs)
+    {
+        eventLog.add(Event.Kind.CLOCK, null, what, cause, durationNs);
+    }
+
+    @Override
     public void onFailover(final long marketId)
     {
         markets.get(marketId).isFailover = true;

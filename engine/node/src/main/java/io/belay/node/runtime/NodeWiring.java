@@ -55,6 +55,8 @@ import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
 import io.belay.replication.Replication;
+import io.belay.replication.internal.clock.ClockGuard;
+import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.log.LocalDiskMonitor;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
@@ -161,9 +163,10 @@ public final class NodeWiring implements AutoCloseable
         reportRequests = streams.reportRequests();
         live = liveLog();
         sink = new JournalFrameSink(journal, live);
+        final ClockGuard wallClock = new ClockGuard(SystemEpochClock.INSTANCE, nanoClock, config.nodes().size() > 1);
         replication = new Replication(
-            ownerConfig(), instance, nanoClock, new HybridLogicalClock(SystemEpochClock.INSTANCE), journal, sink, streams,
-            errors);
+            ownerConfig(), instance, nanoClock, new HybridLogicalClock(wallClock), journal, sink, streams, errors);
+        replication.compareClocks(new NodeClocks(wallClock, config.firstShards()));
         ownerLiveness = new OwnerLivenessMonitor(replication.journal()::heartbeatCount, replication.owner()::hasAnnouncedStop,
             journalSecond, config.replicaTimeoutNs(), errors);
         newestSnapshots = new NewestSnapshotFile(config.journal().directory(), config.snapshots().directory(), errors);

@@ -25,6 +25,9 @@ public final class OwnerLink
     /** Whether the standby has announced read leases since the last periodic heartbeat. */
     boolean hasAnnouncedLeases;
     boolean hasAnnouncedReadiness;
+    boolean hasAnnouncedClockReports;
+    /** Whether the node needs a ClockReport at the next heartbeat, because it is new or the last one was back pressured. */
+    public boolean isClockReportDue;
     /** Whether the node is reachable and answers RepairRequest. The repair agent's thread reads this. */
     volatile boolean servesRepairs;
 
@@ -83,6 +86,12 @@ public final class OwnerLink
     public boolean exchangesReadiness()
     {
         return hasAnnouncedReadiness && isAlive();
+    }
+
+    /** Returns whether the other node is reachable, and sends and accepts ClockReport. */
+    public boolean exchangesClocks()
+    {
+        return hasAnnouncedClockReports && isAlive();
     }
 
     /** Returns whether the peer has announced a graceful shutdown, so that its absence is expected. Thread-safe. */

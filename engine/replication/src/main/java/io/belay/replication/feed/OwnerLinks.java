@@ -144,6 +144,7 @@ public final class OwnerLinks
         link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
         link.servesRepairs = Features.has(features, Features.REPAIR);
         link.hasAnnouncedReadiness = Features.has(features, Features.RUNNER_READINESS);
+        link.hasAnnouncedClockReports = Features.has(features, Features.CLOCK_REPORT);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)
@@ -154,6 +155,7 @@ public final class OwnerLinks
             }
 
             reportReachable(link);
+            link.isClockReportDue = true;
             link.feeds.forEach((feed) -> feed.market().onStandbyReachable());
         }
 

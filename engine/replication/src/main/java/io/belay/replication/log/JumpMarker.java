@@ -19,8 +19,8 @@ final class JumpMarker
     private static final long MILLISECOND_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long TOLERANCE_NS = MILLISECOND_NS;
 
-    private final HybridLogicalClock clock;
     private final NanoClock nanoClock;
+    private HybridLogicalClock clock;
     private boolean hasOffset;
     private boolean isMarkDue;
     private long lowestOffsetNs;
@@ -30,6 +30,12 @@ final class JumpMarker
     {
         this.clock = clock;
         this.nanoClock = nanoClock;
+    }
+
+    /** Continues with another clock, which must be above all timestamps so far. */
+    void use(final HybridLogicalClock newClock)
+    {
+        clock = newClock;
     }
 
     /** Begins a term. Its first frame needs no mark, because it has a new epoch. */

@@ -6,6 +6,8 @@ import io.belay.journal.ClientWindows;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
+import io.belay.replication.internal.clock.ShardClock;
+import io.belay.replication.internal.clock.StoreClock;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.FrameBatch;
@@ -28,6 +30,10 @@ public final class MarketLog
     private final EntryNumbers next;
     private final CeilingLease lease = new CeilingLease();
     private final JumpMarker timestamps;
+    /** Null unless the market is a shard of a store that has several. */
+    private final ShardClock shard;
+    private HybridLogicalClock clock;
+    private boolean isBehindOtherShards;
     private EntryPublisher entries;
     private MarketHistory history;
     private long epoch;
@@ -61,9 +67,12 @@ public final class MarketLog
         this.written = written;
         marketId = history.marketId();
         next = node.nextEntry;
-        timestamps = new JumpMarker(node.clock(), node::nanoTime);
+        clock = node.clock();
+        timestamps = new JumpMarker(clock, node::nanoTime);
+        final StoreClock store = null == node.clocks ? null : node.clocks.storeOf(marketId);
+        shard = null == store ? null : new ShardClock(store, clock, node.clocks.guard, node::nanoTime);
         restart();
-        node.clock().floor(history.lastHlc());
+        floorClock(history.lastHlc());
     }
 
     public long marketId()
@@ -163,7 +172,8 @@ public final class MarketLog
         }
 
         final long nowNs = node.nanoTime();
-        final long hlc = timestamps.next(1, lease.bound(), nowNs);
+        final long raised = isBehindOtherShards ? raisedTimestamp(source, offset, length) : Hlc.NONE;
+        final long hlc = Hlc.NONE == raised ? timestamps.next(1, lease.bound(), nowNs) : raised;
         if (hlc < 0)
         {
             return Outcome.CLOCK_CEILING;
@@ -180,8 +190,54 @@ public final class MarketLog
             node.payloadCrc().compute(source, offset, length));
         written.add(next.position, epoch, next.txid, hlc, nowNs);
         timestamps.onWritten();
+        if (Hlc.NONE != raised)
+        {
+            floorClock(raised); // Only now, or another frame could be the first after the jump.
+        }
 
         return Outcome.WRITTEN;
+    }
+
+    /** Like {@link ShardClock#raisedTimestamp}, but returns a negative value until a ceiling permits the timestamp. */
+    private long raisedTimestamp(final DirectBuffer source, final int offset, final int length)
+    {
+        final long raised = shard.raisedTimestamp(source, offset, length);
+        if (raised > lease.bound() && !lease.isProposed())
+        {
+            raiseCeiling(CeilingLease.next(Hlc.millis(raised)));
+        }
+
+        return raised > lease.bound() ? HybridLogicalClock.CEILING_REACHED : raised;
+    }
+
+    /** Compares the clock of a shard with the wall clock and with the other shards. Must be called at each heartbeat. */
+    public void updateClock(final boolean isOwner)
+    {
+        if (null != shard)
+        {
+            shard.update(isOwner && history.lastTxid() > 0 ? history.lastHlc() : Hlc.NONE);
+            followShardClock();
+        }
+    }
+
+    private void floorClock(final long hlc)
+    {
+        if (null == shard)
+        {
+            clock.floor(hlc);
+        }
+        else
+        {
+            shard.floor(hlc);
+            followShardClock();
+        }
+    }
+
+    private void followShardClock()
+    {
+        clock = shard.current();
+        timestamps.use(clock);
+        isBehindOtherShards = shard.isBehind();
     }
 
     /** Returns the maximum length of a batch in the current term, or 0 if the next frame must be written singly. */
@@ -214,8 +270,13 @@ public final class MarketLog
     public boolean startEpoch(final Term term, final long localJournalId, final long standbyJournalId)
     {
         inheritClock();
-        final long hlc = node.clock().next();
-        final long ceilingMs = CeilingLease.next(node.clock().nowMs());
+        if (null != node.clocks && node.clocks.guard.delaysStart(clock.last()))
+        {
+            return false;
+        }
+
+        final long hlc = clock.next();
+        final long ceilingMs = CeilingLease.next(clock.nowMs());
         if (hlc < 0 || !recordControlEntry(entries.epochStart(
             prepareNext(hlc, history.lastTxid() + 1), term, history, ceilingMs, localJournalId, standbyJournalId)))
         {
@@ -235,10 +296,10 @@ public final class MarketLog
      */
     private void inheritClock()
     {
-        node.clock().floor(history.lastHlc());
+        floorClock(history.lastHlc());
         if (leasedEpoch != history.lastEpoch() && history.ceilingMs() > 0)
         {
-            node.clock().floor(Hlc.of(history.ceilingMs(), Hlc.LOGICAL_MAX));
+            floorClock(Hlc.of(history.ceilingMs(), Hlc.LOGICAL_MAX));
         }
     }
 
@@ -269,7 +330,7 @@ public final class MarketLog
     /** Raises the ceiling of an active market ahead of time, if the renewal is due. */
     public void renewCeiling()
     {
-        if (lease.isDue(node.clock().nowMs()))
+        if (lease.isDue(clock.nowMs()))
         {
             raiseCeiling();
         }
@@ -283,7 +344,9 @@ public final class MarketLog
      */
     public boolean renewIdleCeiling(final long nowMs)
     {
-        return lease.isDueWhileIdle(nowMs) && raiseCeiling(CeilingLease.nextWhileIdle(nowMs));
+        final long timeMs = clock == node.clock() ? nowMs : clock.nowMs();
+
+        return lease.isDueWhileIdle(timeMs) && raiseCeiling(CeilingLease.nextWhileIdle(timeMs));
     }
 
     /** Proposes a higher ceiling after the clock has reached the current one, unless a proposal is already in flight. */
@@ -297,7 +360,7 @@ public final class MarketLog
 
     private void raiseCeiling()
     {
-        raiseCeiling(CeilingLease.next(node.clock().nowMs()));
+        raiseCeiling(CeilingLease.next(clock.nowMs()));
     }
 
     private boolean raiseCeiling(final long ceilingMs)
@@ -352,7 +415,7 @@ public final class MarketLog
     public void onFetched(final DirectBuffer buffer, final int offset)
     {
         history.onEntry(Entry.templateId(buffer, offset), buffer, offset);
-        node.clock().floor(history.lastHlc()); // The timestamp has been issued, however far ahead it is.
+        floorClock(history.lastHlc()); // The timestamp has been issued, however far ahead it is.
         if (!written.isEmpty()) // Pending positions must be contiguous, so track the entry only if others are pending.
         {
             addPending(history.lastPosition());
@@ -386,14 +449,14 @@ public final class MarketLog
      */
     private long nextControlTimestamp()
     {
-        final long hlc = node.clock().next(lease.bound());
+        final long hlc = clock.next(lease.bound());
         if (hlc >= 0)
         {
             return hlc;
         }
 
         final long following = history.lastHlc() + 1;
-        node.clock().floor(following);
+        clock.floor(following);
 
         return following <= lease.bound() ? following : HybridLogicalClock.CEILING_REACHED;
     }

@@ -15,6 +15,11 @@ public interface OwnerEvents
     {
     }
 
+    /** Called when the timestamps cease to follow the wall clock, and when they follow it again. */
+    default void onClock(final String what, final String cause, final long durationNs)
+    {
+    }
+
     /** Called before a term begins in which this node takes over from an unresponsive owner. */
     default void onFailover(final long marketId)
     {

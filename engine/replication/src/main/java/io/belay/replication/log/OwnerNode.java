@@ -1,6 +1,7 @@
 package io.belay.replication.log;
 
 import io.belay.clock.HybridLogicalClock;
+import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.NanoClock;
@@ -27,6 +28,8 @@ public final class OwnerNode
     public OwnerEvents events = OwnerEvents.NONE;
     /** Set before the agent starts. */
     public CommandAuthoriser authoriser = CommandAuthoriser.NONE;
+    /** Null if the node does not compare its clocks with those of other nodes. Set before markets are added. */
+    public NodeClocks clocks;
     public final SharedMachines machines = new SharedMachines();
     /** The number of configured markets. */
     public int marketCount;

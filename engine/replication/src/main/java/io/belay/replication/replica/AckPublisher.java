@@ -321,6 +321,12 @@ public final class AckPublisher implements ReplicaOutput
         features |= Features.RUNNER_READINESS;
     }
 
+    /** Announces that this node reports its clocks, and compares them with those of other nodes. */
+    public void announceClockReports()
+    {
+        features |= Features.CLOCK_REPORT;
+    }
+
     /** Announces to owners that this replica grants read leases, for at least one market. */
     public void announceReadLeases()
     {

@@ -37,6 +37,7 @@ public final class OwnerMarkets
     public final GracefulShutdown shutdown;
     final PeerShutdownHandler peerShutdowns;
     final MachinePlacement machines;
+    final ClockReports clockReports;
     private final HeapLayout layout = new HeapLayout();
     private int nextQueryIndex;
 
@@ -61,6 +62,7 @@ public final class OwnerMarkets
         canStore = () -> hasFreeSpace.getAsBoolean() && !node.disk().isStalled();
         shutdown = new GracefulShutdown(node, nodes, links, hasFreeSpace);
         machines = new MachinePlacement(node, nodes, links, byId);
+        clockReports = new ClockReports(node, nodes, links, all);
         peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown, machines);
     }
 
@@ -128,6 +130,7 @@ public final class OwnerMarkets
     {
         layout.refresh();
         machines.doPeriodicWork(nowNs);
+        clockReports.doPeriodicWork(nowNs);
         for (int i = all.size() - 1; i >= 0; i--)
         {
             all.get(i).doPeriodicWork(nowNs);

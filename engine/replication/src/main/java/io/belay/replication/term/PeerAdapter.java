@@ -2,6 +2,7 @@ package io.belay.replication.term;
 
 import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.log.OwnerNode;
+import io.belay.sbe.lease.ClockReportDecoder;
 import io.belay.sbe.runner.RunnerReadinessDecoder;
 import io.belay.sbe.wal.HandoverAnswerDecoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -65,6 +66,7 @@ public final class PeerAdapter implements MessageHandler
                 onStatusRequest(statusRequest.wrapAndApplyHeader(buffer, offset, header));
             case HoldingDecoder.TEMPLATE_ID -> onStatus(status.wrapAndApplyHeader(buffer, offset, header));
             case RunnerReadinessDecoder.TEMPLATE_ID -> markets.machines.onNotice(buffer, offset);
+            case ClockReportDecoder.TEMPLATE_ID -> markets.clockReports.onReport(buffer, offset);
             default -> malformedMessages.add("a node", "unexpected message type");
         }
 

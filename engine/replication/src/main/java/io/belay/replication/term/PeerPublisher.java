@@ -1,5 +1,6 @@
 package io.belay.replication.term;
 
+import io.belay.sbe.lease.ClockReportEncoder;
 import io.belay.sbe.runner.RunnerReadinessEncoder;
 import io.belay.sbe.wal.HandoverAnswerEncoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -28,6 +29,8 @@ public final class PeerPublisher
     private final HandoverAnswerEncoder response = new HandoverAnswerEncoder();
     private final HoldingRequestEncoder statusRequest = new HoldingRequestEncoder();
     private final HoldingEncoder status = new HoldingEncoder();
+    private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
+    private final ClockReportEncoder clockReport = new ClockReportEncoder();
     private final io.belay.sbe.runner.MessageHeaderEncoder runnerHeader = new io.belay.sbe.runner.MessageHeaderEncoder();
     private final RunnerReadinessEncoder readiness = new RunnerReadinessEncoder();
 
@@ -111,6 +114,17 @@ public final class PeerPublisher
             .toNodeId(nodeId);
 
         return stream.offer(staging, 0, status.limit());
+    }
+
+    boolean clockReport(final long marketId, final long timeMs)
+    {
+        clockReport.wrapAndApplyHeader(staging, 0, leaseHeader)
+            .marketId(marketId)
+            .timeMs(timeMs)
+            .fromNodeId(selfNodeId)
+            .toNodeId(nodeId);
+
+        return stream.offer(staging, 0, clockReport.limit());
     }
 
     boolean readiness(final long marketId, final long outputMarketId, final int code)
