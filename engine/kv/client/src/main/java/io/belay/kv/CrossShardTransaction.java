@@ -251,6 +251,7 @@ final class CrossShardTransaction
     private boolean isTransient(final Answer rejection)
     {
         return Result.LOCKED == rejection.result() || Result.ABORTED == rejection.result() ||
+            Result.FUTURE == rejection.result() ||
             (Result.COMPACTED == rejection.result() && batch.isStartIndependent());
     }
 

@@ -11,6 +11,9 @@ import java.util.function.LongSupplier;
 /** Creates the exceptions that explain why a call has failed. The caller holds the connection's lock. */
 final class FailureMessages
 {
+    static final String NOT_RAISED = "Shards recover automatically after a clock was wrong, if all nodes and replicas run " +
+        "this version and reach each other: check 'belay kv shards'";
+
     private final BelayStore.Context context;
     private final ShardRouter router;
     private final LongSupplier clock;
@@ -140,8 +143,7 @@ final class FailureMessages
                 "data that it read, most recently key '" + key + "'";
             case COMPACTED -> "the command started before the compaction limit and has changed nothing: run it again";
             case FUTURE -> router.isSharded() ? "the command has changed nothing, because the timestamps of its shards are " +
-                "more " +
-                "than a minute apart, or a shard has lost writes that this client has seen. Check the clocks of the nodes" :
+                "more than a minute apart, or a shard has lost writes that this client has seen. " + NOT_RAISED :
                 "the command started after the store's clock and has changed nothing: the store has lost writes that this " +
                 "client has seen. Close the client, and connect again";
             case FULL -> explainFull(router.shard(answer.shard));

@@ -59,6 +59,8 @@ final class PageReader
     private boolean hasArrived;
     private int requestEnd;
     private long waitNs;
+    private long requestedTimestamp;
+    private long requestedAdvance;
     private int keyOffset;
     private int nextOffset;
 
@@ -83,6 +85,7 @@ final class PageReader
     void route(final ReadSubject subject, final long timestampMax, final long advanceTo, final long rangesVersion)
     {
         isRouted = true;
+        requestedAdvance = advanceTo;
         envelope = null == envelope ? new KvShardRequestEncoder() : envelope;
         envelope.wrapAndApplyHeader(request, 0, headerEncoder).timestampMax(timestampMax).advanceTo(advanceTo)
             .rangesVersion(rangesVersion).subject(subject).putRequest(NONE, 0, 0);
@@ -105,6 +108,7 @@ final class PageReader
     void request(final ReadMode mode, final long timestamp, final byte[] from, final byte[] to)
     {
         register(0);
+        requestedTimestamp = timestamp;
         if (ReadMode.APPLIED == mode)
         {
             requests.onAppliedRead();
@@ -132,6 +136,7 @@ final class PageReader
         waitNs = newWaitNs;
         hasArrived = false;
         isRouted = false;
+        requestedAdvance = 0;
         refusal = null;
     }
 
@@ -202,13 +207,20 @@ final class PageReader
     /**
      * Moves to the start of the page, and returns the timestamp at which it was read.
      *
-     * @param timestamp the requested timestamp, for the error message.
+     * @param timestamp the requested timestamp, for the error message; 0 for that of the KvRead.
      */
     long open(final long timestamp)
     {
+        if (KvCode.FUTURE == page.code() && requestedAdvance > page.timestamp())
+        {
+            throw new StoreException(Result.FUTURE, "a shard whose clock is at " + Timestamps.text(page.timestamp()) +
+                " cannot be read together with one at " + Timestamps.text(requestedAdvance) + ". " + FailureMessages.NOT_RAISED);
+        }
+
         if (KvCode.DONE != page.code())
         {
-            throw new StoreException(Result.of(page.code()), "the store cannot be read at " + Timestamps.text(timestamp) +
+            throw new StoreException(Result.of(page.code()),
+                "the store cannot be read at " + Timestamps.text(0 == timestamp ? requestedTimestamp : timestamp) +
                 (KvCode.FUTURE == page.code() ? ", which is in the future: its clock is at " + Timestamps.text(page.timestamp()) :
                 ": history before " + Timestamps.text(page.timestamp()) + " is compacted. Read at a later time, or increase " +
                 "belay.kv.NAME.history" + requests.explainLostHistory()));

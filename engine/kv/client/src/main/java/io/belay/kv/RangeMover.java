@@ -177,12 +177,18 @@ public final class RangeMover
         {
             onMoved();
         }
-        else if (null != failure && (Result.COMPACTED != failure.result() || attempts >= ATTEMPTS_MAX))
+        else if (null != failure && (!isTransient(failure.result()) || attempts >= ATTEMPTS_MAX))
         {
             cancel(failure.result(), Result.COMPACTED != failure.result() ? failure.getMessage() : "shard '" + move.source() +
                 "' has shortened its history faster than its changes could be copied. Raise belay.kv." + connection.store() +
                 ".size, or move the range while there are fewer writes");
         }
+    }
+
+    /** The source may have shortened its history during the copy, or its timestamps may have jumped. */
+    private static boolean isTransient(final Result result)
+    {
+        return Result.COMPACTED == result || Result.FUTURE == result;
     }
 
     private void onMoved()

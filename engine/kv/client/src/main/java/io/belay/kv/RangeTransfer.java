@@ -32,6 +32,7 @@ final class RangeTransfer
     /** How long writes may wait for the locks in a fenced range. It allows for a lock resolver, even on a standby. */
     private static final long FENCE_TIMEOUT_NS = 5 * LockResolver.LOCK_AGE_NS;
     private static final long FENCE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long RAISE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Connection connection;
     private final Range range;
@@ -76,7 +77,7 @@ final class RangeTransfer
         upgradeDestination();
         final long sourceClock = sourceClock();
         reportProgress();
-        while (require(step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable), destination).count() > 0)
+        while (begin(sourceClock, unroutable).count() > 0)
         {
             reportProgress();
         }
@@ -109,6 +110,21 @@ final class RangeTransfer
         markCopyComplete();
 
         return require(step(source, RangeStep.RELEASE, 0, destination.name, null), source).timestamp();
+    }
+
+    /** A destination that is far behind the source refuses the step, and then has its timestamps raised. */
+    private Answer begin(final long sourceClock, final UnroutableRanges unroutable)
+    {
+        final long startNs = connection.nanoTime();
+        Answer answer = step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable);
+        while (Result.FUTURE == answer.result() && connection.nanoTime() - startNs < connection.timeoutNs())
+        {
+            reportProgress();
+            connection.sleep(RAISE_RETRY_NS);
+            answer = step(destination, RangeStep.BEGIN, sourceClock, source.name, unroutable);
+        }
+
+        return require(answer, destination);
     }
 
     /** The mark is in the same log as the imports, so a destination that loses some of them also loses the mark. */
@@ -369,7 +385,7 @@ final class RangeTransfer
         {
             case FULL -> "has no space for the keys: move a smaller range, or raise belay.kv." + connection.store() + ".size";
             case LOCKED -> "has held this range before, and a pin still needs its old keys: wait until the pin is released";
-            case FUTURE -> "has timestamps that are more than a minute behind those of the source: check the nodes' clocks";
+            case FUTURE -> "has timestamps that are more than a minute behind those of the source. " + FailureMessages.NOT_RAISED;
             case TOO_LARGE -> "has taken part in too many recent moves: wait until compaction has passed them";
             case CONFLICT, ABORTED -> "does not have the ranges that the move expects, or its market has the data of another " +
                 "store: run 'belay kv shards --check'";

@@ -29,7 +29,7 @@ public enum Result
      * {@code belay.kv.NAME.size} (at least 2 MiB and at most 16 MiB). Also the result of one pin or watch too many.
      */
     TOO_LARGE,
-    /** The timestamp of the read is more than 5 s ahead of the store's clock. */
+    /** The timestamp of the read is more than 5 s ahead of the store's clock, or a shard is far behind another one. */
     FUTURE,
     /**
      * The command may or may not have been applied, usually because no response arrived in time. {@link BelayStore#resend}

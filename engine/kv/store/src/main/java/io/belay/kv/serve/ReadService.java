@@ -308,9 +308,10 @@ final class ReadService
     /** Raises the clock to a timestamp of another shard. If that fails, it is tried again when the client repeats the request. */
     private int advance(final PendingRead read)
     {
-        if (!state.isUpgraded() || read.advanceTo - storeMaintenance.time().wallClock() > SKEW_MAX)
+        if (!state.isUpgraded() || read.advanceTo - storeMaintenance.time().nextFrameTimestamp() > SKEW_MAX)
         {
-            return pages.refuse(out, read.ticket, KvCode.FUTURE, state.clock());
+            return state.isUpgraded() && storeMaintenance.requestRaise() ? NOT_YET :
+                pages.refuse(out, read.ticket, KvCode.FUTURE, state.clock());
         }
 
         read.readBarrier = 0 == read.readBarrier ? storeMaintenance.requestAdvance(read.advanceTo) : read.readBarrier;

@@ -571,7 +571,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
                 "', which 'belay kv serve' appends on the owner's machine: start it there, and check 'belay status'";
         }
 
-        return Stream.concat(health.describeProblems(), Stream.of(host.snapshotProblem())).filter((text) -> !text.isEmpty())
+        return Stream.concat(health.describeProblems(storeMaintenance.isLeftBehind()), Stream.of(host.snapshotProblem()))
+            .filter((text) -> !text.isEmpty())
             .collect(Collectors.joining(". It also "));
     }
 

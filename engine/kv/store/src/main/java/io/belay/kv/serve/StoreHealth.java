@@ -78,13 +78,16 @@ final class StoreHealth
     }
 
     /** Returns the problems of a replica that is ready, each beginning with a verb; empty strings stand for none. */
-    Stream<String> describeProblems()
+    Stream<String> describeProblems(final boolean isLeftBehind)
     {
         return Stream.of(
             state.capacity() > config.capacity() ?
                 "has a smaller file than the owner's replica: raise belay.kv." + config.name() + ".size" : "",
             isFilled(FULL_PERCENT) ? describeFullness() : "",
-            clockAheadMs() > AHEAD_MS_MAX ? describeClock() : "");
+            clockAheadMs() > AHEAD_MS_MAX ? describeClock() : "",
+            isLeftBehind ? "is more than a minute behind another shard, and its owner does not raise its timestamps, so work " +
+            "across shards fails: check that all nodes run this version, reach each other, and have the same belay.kv." +
+            config.name() + ".markets" : "");
     }
 
     private boolean isFilled(final int percent)
@@ -105,7 +108,7 @@ final class StoreHealth
     private String describeClock()
     {
         return "has timestamps " + clockAheadMs() / 1000 + " s ahead of its machine's clock: a clock is wrong or was set back. " +
-            (state.isUpgraded() ? "Keys still expire, but reads by wall-clock time miss recent writes" :
+            (state.isUpgraded() ? "Keys still expire, but reads and rebuilds by wall-clock time miss recent writes" :
             "No key expires until the clock has caught up, or the store is upgraded with 'belay kv upgrade'");
     }
 }

@@ -21,6 +21,7 @@ import io.belay.sbe.kv.KvTimeEncoder;
 import io.belay.sbe.kv.KvUpkeepEncoder;
 import io.belay.sbe.kv.MessageHeaderEncoder;
 import io.belay.sbe.kv.RangeStep;
+import io.belay.sbe.kv.ResultCode;
 import io.belay.sbe.kv.UpkeepKind;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -60,6 +61,8 @@ public final class StoreMaintenance
     private final ShardState state;
     private final Compactor compactor;
     private final TtlClockEstimate time;
+    private final CompactionPause compactionPause;
+    private final RaiseRequests raises = new RaiseRequests();
     private final LogAppender log;
     private final long session;
     private final long startNs;
@@ -112,6 +115,7 @@ public final class StoreMaintenance
         state = store.state();
         compactor = applier.compactor();
         time = new TtlClockEstimate(store);
+        compactionPause = new CompactionPause(compactor, config.historyNs());
         startNs = nowNs;
         checkedNs = nowNs;
         sentNs = nowNs;
@@ -158,6 +162,18 @@ public final class StoreMaintenance
         return requestReadBarrier();
     }
 
+    /** Asks the owner to raise the shard's timestamps to those of the other shards. Returns false if that has been in vain. */
+    boolean requestRaise()
+    {
+        return raises.request(nowNs);
+    }
+
+    /** Returns whether the shard has stayed too far behind another one, although it has asked to be raised. */
+    boolean isLeftBehind()
+    {
+        return raises.hasFailed(nowNs);
+    }
+
     /** Returns whether a barrier has been applied. If not, this call keeps it from being abandoned, or requests it again. */
     public boolean hasPassed(final long barrier)
     {
@@ -172,6 +188,15 @@ public final class StoreMaintenance
     public void onResult(final CommandResult result)
     {
         time.onApplied();
+        if (store.ttlClock().setAt() == state.clock())
+        {
+            raises.onTimeFrame();
+        }
+        else if (ResultCode.FUTURE == result.code() && time.isLive() && config.markets().size() > 1)
+        {
+            requestRaise();
+        }
+
         if (session == result.session())
         {
             applied = Math.max(applied, Math.min(sent, result.ticket()));
@@ -231,7 +256,7 @@ public final class StoreMaintenance
         {
             sendAdvance();
         }
-        else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()))
+        else if (0 != correctionTicket || ((isOwner || isClockAbandoned()) && isTimeDue()) || isRaiseDue())
         {
             sendTime();
         }
@@ -302,6 +327,11 @@ public final class StoreMaintenance
         return store.ttlClock().isPaused() ? ahead <= 0 || store.expiryIndex().hasTtl() : ahead > 2 * TtlClock.AHEAD_MAX;
     }
 
+    private boolean isRaiseDue()
+    {
+        return raises.isFrameDue(isOwner, nowNs) && nowNs - timeSentNs >= PAUSED_INTERVAL_NS;
+    }
+
     private boolean isExpiryDue()
     {
         if (!isOwner)
@@ -324,8 +354,16 @@ public final class StoreMaintenance
     /** Begins a round of compaction once the oldest entry has outlived the history by an eighth, to save frames. */
     private void scheduleCompaction()
     {
+        final long present = Math.max(state.clock(), time.nextFrameTimestamp());
+        if (time.isLive() && compactionPause.observe(present, nowNs))
+        {
+            raises.onJump();
+        }
+
+        // The owner may yet follow the wall clock. If a compaction were the first frame after that, keys would expire early.
+        final boolean mayJump = time.isWallClockAhead() && !state.hasStrictTtls() && store.expiryIndex().hasTtl();
         // The log is opened in advance, so that the first read barrier does not have to wait for that.
-        if (!isOwner || !log.open())
+        if (!isOwner || !log.open() || compactionPause.isPaused() || mayJump)
         {
             compactionCutoff = 0;
             hasPinEnded = false;
@@ -334,7 +372,6 @@ public final class StoreMaintenance
             return;
         }
 
-        final long present = Math.max(state.clock(), time.wallClock());
         final long cutoff = present - config.historySpan();
         hasPinEnded = compactor.hasOldestPinEnded(present);
         if (0 == compactionCutoff && 0 != compactor.nextLimit(cutoff - config.historySpan() / COMPACTIONS_PER_HISTORY))

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class TtlClockEstimate
 {
+    /** A difference between clocks that a wrong one explains, and no delay or failover. */
+    static final long FAR = Hlc.of(45_000, 0);
+
     /** The wall clock counts as having been set if it gains or loses this much on the monotonic clock between two cycles. */
     private static final long STEP_MS_MIN = 100;
     /** 15,625 ns are 1,024 units of a timestamp, which has 65,536 per millisecond. */
@@ -40,6 +43,8 @@ final class TtlClockEstimate
     private long basis;
     private long basisLead;
     private long basisNs;
+    /** Whether the last frame was observed when it was committed, so that its age is known. */
+    private boolean isBasisTimed;
     private long seenEpoch;
     private long seenSetAt;
     /** The lowest start of the TTLs that have begun since the last observation. */
@@ -79,6 +84,7 @@ final class TtlClockEstimate
         else if (basis != state.clock())
         {
             onFrames();
+            isBasisTimed = true;
         }
 
         basisNs = basis == state.clock() ? basisNs : nowNs;
@@ -141,6 +147,23 @@ final class TtlClockEstimate
     long wallClock()
     {
         return Hlc.of(nowMs, 0);
+    }
+
+    /** Returns whether the wall clock is far ahead of the timestamps, as it is while the owner ignores a jump of it. */
+    boolean isWallClockAhead()
+    {
+        return isBasisTimed && wallClock() - measuredTimestamp() > FAR;
+    }
+
+    /** Returns about the timestamp that the owner would give a frame now. */
+    long nextFrameTimestamp()
+    {
+        return Math.max(state.ownClock(), isWallClockAhead() ? measuredTimestamp() : wallClock());
+    }
+
+    private long measuredTimestamp()
+    {
+        return state.ownClock() + idleNs() / NS_PER_STEP * UNITS_PER_STEP;
     }
 
     long ageMs(final long timestamp)

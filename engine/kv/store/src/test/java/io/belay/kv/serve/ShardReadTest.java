@@ -234,16 +234,23 @@ class ShardReadTest
     @Test
     void shouldRaiseTheClockBeforeItServesATimestampOfAnotherShard()
     {
-        final long tooFar = wallClock(StoreFormat.SKEW_MS_MAX + 1);
-        client.send(get("a", ReadMode.AT, tooFar), Routing.advancingTo(tooFar));
-        assertEquals(KvCode.FUTURE, client.takePage().code());
-        assertTrue(replica.state.clock() < wallClock(1));
-
         final long ahead = wallClock(30_000);
         client.send(get("a", ReadMode.AT, ahead), Routing.advancingTo(ahead));
 
         assertEquals(new TestPage(KvCode.DONE, ahead, List.of(), ""), client.takePage());
         assertTrue(replica.put("a", "1") > ahead);
+    }
+
+    @Test
+    void shouldRefuseAFarTimestampAndReportThatIfTheOwnerDoesNotRaiseTheShard()
+    {
+        final long tooFar = wallClock(2 * StoreFormat.SKEW_MS_MAX);
+        client.send(get("a", ReadMode.AT, tooFar), Routing.advancingTo(tooFar));
+        replica.run(5_000);
+
+        assertEquals(KvCode.FUTURE, client.takePage().code());
+        assertTrue(replica.state.clock() < wallClock(1));
+        assertTrue(client.refresh().trouble.contains("is more than a minute behind another shard"));
     }
 
     /** Format 3 skips a KvAdvance, so the replica would append it again and again instead of its read barriers. */

@@ -46,6 +46,8 @@ final class TestReplica implements ReplicaCycle.Host
     ResultCode code;
     /** How far the timestamps of frames are ahead of the wall clock. */
     long aheadMs;
+    /** How far the replica's wall clock is ahead of the one from which the timestamps come. */
+    long wallErrorMs;
     /** Unless null, it runs instead of the duty cycle, with the time in nanoseconds. */
     ObjLongConsumer<ReplicaCycle> insteadOfWork;
     /** Unless null, opening the log fails with it. */
@@ -223,7 +225,7 @@ final class TestReplica implements ReplicaCycle.Host
 
         try
         {
-            return ReplicaCycle.BUSY == cycle.doWork(TimeUnit.MILLISECONDS.toNanos(nowMs), wallMs());
+            return ReplicaCycle.BUSY == cycle.doWork(TimeUnit.MILLISECONDS.toNanos(nowMs), wallMs() + wallErrorMs);
         }
         catch (final IOException ex)
         {
