@@ -425,7 +425,7 @@ groups:
           summary: "The replica of store {{ $labels.store }}{{ with $labels.shard }} (shard {{ . }}){{ end }}
             on {{ $labels.node }} keeps failing to append."
           runbook: "/usr/share/doc/belay/manual/runbooks/store-unavailable.md#a-replica-cannot-append"
-      # Timestamps are up to 3 s ahead after every failover.
+      # Timestamps are up to 3 s ahead after every failover. Shards keep working together however far ahead they are.
       - alert: BelayStoreClockAhead
         expr: belay_kv_clock_ahead_seconds > 10
         for: 5m

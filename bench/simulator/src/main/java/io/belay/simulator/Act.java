@@ -122,7 +122,8 @@ enum Act
     WRONG_REPAIR_ENTRY(40, true, (acts) -> acts.damage().offerWrongEntries(), Mix.REPAIRS::equals),
     DISTURBED_REPAIR(40, false, (acts) -> acts.network().disturbRepairs(), Mix.REPAIRS::equals),
     /** Without this, the nodes would rarely have many frames in common. */
-    HEALED_NODES(8, true, SimActs::repair, Mix.REPAIRS::equals);
+    HEALED_NODES(8, true, SimActs::repair, Mix.REPAIRS::equals),
+    WRONG_CLOCK(20, true, SimActs::setClockFarOff, Mix::comparesClocks);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;

@@ -78,7 +78,11 @@ enum Mix
     /** Like CHANGES, but entries become unreadable on both nodes, which repair each other. */
     REPAIRS(2),
     /** Like SNAPSHOTS, but the markets are plain streams with an age limit: retention deletes any committed frame. */
-    STREAMS(2);
+    STREAMS(2),
+    /** Like RESTARTS, with nodes that compare their clocks, which jump by up to a year. */
+    CLOCKS(2),
+    /** Like SHARDS, with clocks as in CLOCKS. Some jumps reach the timestamps of a shard. */
+    SHARDS_CLOCKS(2);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
@@ -128,7 +132,7 @@ enum Mix
 
     boolean stopsNodes()
     {
-        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this;
+        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this || comparesClocks();
     }
 
     /** Returns whether there are trading processes that use the production client. */
@@ -173,7 +177,13 @@ enum Mix
     /** Returns whether the replicated markets hold a sharded key-value store. */
     boolean hasShards()
     {
-        return SHARDS == this || SHARDS_SPARES == this;
+        return SHARDS == this || SHARDS_SPARES == this || SHARDS_CLOCKS == this;
+    }
+
+    /** Returns whether the nodes compare their clocks, as in production. The other mixes lack that to keep their runs stable. */
+    boolean comparesClocks()
+    {
+        return CLOCKS == this || SHARDS_CLOCKS == this;
     }
 
     /** Returns whether the first market is the log of a replicated state machine. */

@@ -31,6 +31,8 @@ enum Property
     S13("snapshots are complete and match the log"),
     /** Timestamps increase over the whole life of a market, and stay below its committed clock ceiling. */
     S16("timestamps increase"),
+    /** Timestamps follow a far jump of their owner's wall clock if the other nodes share it, and otherwise they do not. */
+    TIMELY("timestamps follow the clocks that agree"),
     /** A reader receives every committed frame once and in order, and no frame that is uncommitted or later superseded. */
     S17("readers receive exactly the committed frames"),
     /**

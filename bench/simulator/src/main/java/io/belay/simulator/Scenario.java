@@ -98,6 +98,18 @@ enum Scenario
     LEASE_WALL_CLOCK_SET_BACK(Mix.LEASES, (script) -> script.leases().setWallClockBack()),
     /** LEASED: a grant reaches the owner only after the standby has taken over. */
     LEASE_LATE_GRANT(Mix.LEASES, (script) -> script.leases().deliverGrantLate()),
+    /** TIMELY: the owner's wall clock is a year ahead for more than a minute. */
+    CLOCK_JUMPS_ALONE(Mix.CLOCKS, (script) -> script.clocks().jumpAlone()),
+    /** TIMELY: the wall clocks of all nodes are set forward by an hour. */
+    CLOCKS_JUMP_TOGETHER(Mix.CLOCKS, (script) -> script.clocks().jumpTogether()),
+    /** TIMELY: the owner starts while its wall clock is a year ahead. */
+    CLOCK_WRONG_AT_A_RESTART(Mix.CLOCKS, (script) -> script.clocks().restartWithAWrongClock()),
+    /** SETTLED and LASTS: a transaction spans a shard that is a year ahead, and one with a TTL and an open view. */
+    SHARD_A_YEAR_AHEAD(Mix.SHARDS_CLOCKS, (script) -> script.shardClocks().transferAfterAYear()),
+    /** SETTLED: a scan, a watch and, after a restart, moves span a shard that is an hour ahead. */
+    SHARD_AN_HOUR_AHEAD(Mix.SHARDS_CLOCKS, (script) -> script.shardClocks().readAndMoveAfterAnHour()),
+    /** SETTLED: a range moves to a shard that is a year behind. */
+    SHARD_MOVE_FROM_A_YEAR_AHEAD(Mix.SHARDS_CLOCKS, (script) -> script.shardClocks().moveToAShardThatIsBehind()),
     /** LINEARIZABLE: a read under a lease arrives while the owner's replica is far behind the standby's. */
     STORE_READ_AT_A_LAGGING_REPLICA(Mix.KV, (script) -> script.store().readAtALaggingReplica()),
     /** LASTS: after a failover to a node whose clock is ahead, a command reaches the log before any KvTime frame. */
@@ -160,6 +172,8 @@ enum Scenario
     SHARD_CLIENT_POLLS_RARELY(Mix.SHARDS, (script) -> script.shards().pollRarely()),
     /** SEEN: possibly stale reads begin at a shard that is idle. */
     SHARD_IDLE_BESIDE_ANOTHER(Mix.SHARDS, (script) -> script.shards().readAppliedAtAnIdleShard()),
+    /** SETTLED: possibly stale reads of an idle shard, while another shard has no owner or does not respond. */
+    SHARD_IDLE_BESIDE_A_STALLED_ONE(Mix.SHARDS, (script) -> script.shards().readAppliedBesideAStalledShard()),
     /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
     SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
     /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */

@@ -482,6 +482,19 @@ final class SimActs
         node.jump(offsetMs);
     }
 
+    /** Sets one clock or all of them, or corrects them. A node may follow the jump, as one of version 0.3 does. */
+    void setClockFarOff()
+    {
+        final long hourMs = SimClockScript.HOUR_MS;
+        final long offsetMs = random.any(List.of(0L, 0L, 0L, hourMs, -hourMs, SimClockScript.YEAR_MS));
+        for (final SimNode node : random.oneIn(4) ? world.nodes() : List.of(anyNode()))
+        {
+            world.inject(Fault.CLOCK_JUMP, () -> "the wall clock of " + node + " is offset by " + offsetMs + " ms");
+            node.followsEveryJump = random.nextBoolean();
+            node.jump(offsetMs);
+        }
+    }
+
     void stopClock()
     {
         final SimNode node = anyNode();

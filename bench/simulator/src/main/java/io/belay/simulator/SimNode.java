@@ -19,6 +19,8 @@ import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
 import io.belay.replication.Replication;
 import io.belay.replication.ReplicationStreams;
+import io.belay.replication.internal.clock.ClockGuard;
+import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
@@ -64,6 +66,8 @@ final class SimNode
     private final List<Runnable> crashActions = new ArrayList<>();
     private long nanoOffset;
     private int driftPerMille;
+    /** Whether a jump of the wall clock reaches the timestamps, whatever the other nodes report. */
+    boolean followsEveryJump;
     private long wallOffsetMs;
     private boolean isWallStopped;
     private int incarnationCount;
@@ -256,16 +260,23 @@ final class SimNode
         final long incarnation = nodeId * INCARNATION_COUNT_MAX + ++incarnationCount;
         instance = (incarnation << INCARNATION_SHIFT) + world.random().nextInt(1 << 20) * INCARNATION_COUNT_MAX +
             incarnationCount;
+        final ClockGuard guard = new ClockGuard(this::wallMs, this::nanoTime, true);
         replication = new Replication(
             new OwnerConfig(nodeId, "n" + nodeId, FRAME_LENGTH_MAX, CLIENT_WINDOW, MARKET_WINDOW, HEARTBEAT_NS,
                 REPLICA_TIMEOUT_NS, DISK_TIMEOUT_NS, RETRY_NS),
             instance,
             this::nanoTime,
-            new HybridLogicalClock(this::wallMs),
+            new HybridLogicalClock(() -> followsEveryJump || !world.mix().comparesClocks() ? wallMs() : guard.time()),
             new SimDamagedJournal(disk.journal(), disk.unreadable),
             new JournalFrameSink(new SimDamagedJournal(disk.journal(), disk.unreadable), this::onAppended),
             new SimStreams(),
             this::onError);
+        if (world.mix().comparesClocks())
+        {
+            replication.compareClocks(
+                new NodeClocks(guard, null == world.shardedStore() ? Map.of() : world.shardedStore().firstShards()));
+        }
+
         followed.clear();
         journal = replication.journal();
         owner = replication.owner();

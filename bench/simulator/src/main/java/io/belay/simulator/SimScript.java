@@ -92,6 +92,16 @@ final class SimScript
         return new SimShardScript(world);
     }
 
+    SimShardClockScript shardClocks()
+    {
+        return new SimShardClockScript(world);
+    }
+
+    SimClockScript clocks()
+    {
+        return new SimClockScript(world, this);
+    }
+
     SimFairnessScript fairness()
     {
         return new SimFairnessScript(world);

@@ -13,6 +13,7 @@ import io.belay.simulator.SimOperation.Verb;
 import io.belay.simulator.SimOperation.Write;
 import io.belay.simulator.SimShardClient.Query;
 import io.belay.simulator.SimStoreProcess.Mishap;
+import org.agrona.collections.MutableLong;
 
 import static io.belay.simulator.SimShardedStore.MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -312,6 +313,34 @@ final class SimShardScript
         run(other, (client) -> isServed.set(4 == client.client().applied().scan(Range.all()).size()));
         Property.SETTLED.check(isServed.get(), () -> "a possibly stale scan needs an owner");
         world.nodes().forEach(SimNode::start);
+    }
+
+    void readAppliedBesideAStalledShard()
+    {
+        run(other, (client) -> client.read(Query.ALL));
+        world.pass(2_000 * MS);
+        put(writer, "d0");
+        store.shard(second).at(beta).pause(UNTIL_WOKEN_NS / 4);
+        requirePromptAppliedReads();
+        store.shard(second).at(alpha).pause(UNTIL_WOKEN_NS / 4);
+        requirePromptAppliedReads();
+    }
+
+    private void requirePromptAppliedReads()
+    {
+        final MutableLong waitedNs = new MutableLong();
+        for (int i = 0; i < 3; i++)
+        {
+            world.pass(1_200 * MS);
+            run(other, (client) ->
+            {
+                final long startNs = world.nowNs();
+                client.readApplied(List.of(Query.get("b0")));
+                waitedNs.addAndGet(world.nowNs() - startNs);
+            });
+        }
+
+        Property.SETTLED.check(waitedNs.get() < 500 * MS, () -> "reads have waited " + waitedNs + " ns for another shard");
     }
 
     void dieAfterTheRelease()

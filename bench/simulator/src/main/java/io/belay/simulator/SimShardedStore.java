@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -235,6 +236,11 @@ final class SimShardedStore implements AutoCloseable
     List<String> markets()
     {
         return markets;
+    }
+
+    Map<String, String> firstShards()
+    {
+        return markets.stream().collect(Collectors.toMap((market) -> market, (market) -> markets.get(0)));
     }
 
     /** @param name the name of the shard in frames. */
@@ -528,9 +534,15 @@ final class SimShardedStore implements AutoCloseable
         world.check();
     }
 
-    /** Shards refuse each other's timestamps if they are a minute apart, until an operator corrects the wall clocks. */
+    /** Unless the nodes compare their clocks, shards that are a minute apart need an operator who sets all clocks ahead. */
     private void correctClocks()
     {
+        if (world.mix().comparesClocks())
+        {
+            world.nodes().forEach((node) -> node.jump(0));
+            return;
+        }
+
         final long newestMs = Hlc.millis(Collections.max(clocks()));
         world.nodes().stream().filter((node) -> newestMs - node.wallMs() > StoreFormat.SKEW_MS_MAX / 2)
             .forEach((node) -> node.jump(newestMs - world.wallMs()));
