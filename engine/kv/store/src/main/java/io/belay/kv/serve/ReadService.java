@@ -211,7 +211,7 @@ final class ReadService
                 continue;
             }
 
-            pages.exportTtlsFrom(ReadSubject.EXPORT == read.subject ? storeMaintenance.time().value() : 0);
+            pages.exportTtlsFrom(ReadSubject.EXPORT == read.subject ? storeMaintenance.time().exportOrigin() : 0);
             final int length = read.isWatch ? writeChanges(read) : writePage(read);
             if (NOT_YET == length && read.waitingIndex < 0)
             {

@@ -143,6 +143,15 @@ final class TtlClockEstimate
         return reading + (nowNs - readingNs) / NS_PER_STEP * UNITS_PER_STEP;
     }
 
+    /**
+     * Returns the value from which the remaining TTLs of an export count. A TTL that has begun since the last observation may
+     * count from a lower value than the estimate, which the next observation corrects.
+     */
+    long exportOrigin()
+    {
+        return Math.min(value(), lowestTtlStart);
+    }
+
     /** Returns the wall-clock time as a timestamp. */
     long wallClock()
     {

@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
 import io.belay.kv.state.TestCommand;
@@ -37,6 +38,20 @@ class TtlClockEstimateTest
         shard.apply(new TestCommand().put("session", "", 60_000));
 
         assertEquals(Hlc.of(shard.nowMs() + 4_000, 0), presentAfter(9_000, 4_000));
+    }
+
+    @Test
+    void shouldExportAllOfATtlThatBeganInThisCycleWhileTheClockWasPaused()
+    {
+        shard.apply(new TestCommand().put("session", "", 60_000));
+        presentAfter(5_000, 5_000);
+
+        shard.epoch(shard.state.epoch() + 1);
+        shard.apply(new TestCommand().put("quote", "", 600));
+        estimate.onApplied();
+
+        assertTrue(estimate.value() > shard.store.ttlClock().lastTtlStart() + Hlc.of(600, 0));
+        assertEquals(shard.store.ttlClock().lastTtlStart(), estimate.exportOrigin());
     }
 
     @Test
