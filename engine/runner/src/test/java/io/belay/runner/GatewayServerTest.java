@@ -30,7 +30,7 @@ class GatewayServerTest implements GatewayServer.Host, LogAppender
 
     private final MemoryStreams network = new MemoryStreams();
     private final InboundStream hellos = network.inbound(CHANNEL, HELLOS, SourceListener.NONE);
-    private final GatewayServer server = new GatewayServer(new TestReplica().state, this, null, 7, 0);
+    private final GatewayServer server = new GatewayServer(new TestReplica().state, "orders", this, null, 7, 0);
     private long nowNs;
 
     @Test
