@@ -1033,7 +1033,8 @@ public final class BelayClient implements AutoCloseable
          * Ends the client when a market's owner lacks an append that was acknowledged to this client, as after a restore from a
          * backup. Nothing is then appended after the gap, and calls throw {@link BelayException} with {@code NODE_LOST}. This is
          * for applications that can append the lost frames again over a new connection. The client also ends if the market has
-         * forgotten its id, because the owner then cannot tell. By default, the client continues with the new owner.
+         * forgotten its id, because the owner then cannot tell, or lacks an append of an earlier process that this client has
+         * continued after. By default, the client continues with the new owner.
          *
          * @param ends whether to end the client.
          * @return this context.

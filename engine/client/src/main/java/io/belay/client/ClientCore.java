@@ -521,7 +521,6 @@ final class ClientCore implements Session.Listener
         }
 
         final long nowNs = clock.nanoTime();
-        highestUsedSequence = Math.max(highestUsedSequence, lastSequence);
         market.incarnation(RefusalCode.NONE == code ? incarnation : 0);
         if (ownerLocator.onMarketOpened(session, code, market, epoch, ownerName, nowNs))
         {
@@ -535,6 +534,16 @@ final class ClientCore implements Session.Listener
             {
                 autoResender.restart(market, nowNs);
                 outcomeDispatcher.explicitRetries().restart(market, nowNs);
+            }
+        }
+
+        // Continuing after a sequence that only another node has would leave a gap, so such a client believes only a live owner.
+        if (!context.endsAfterLoss || (RefusalCode.NONE == code && 0 != incarnation && market.ownerLocation().isAt(session)))
+        {
+            highestUsedSequence = Math.max(highestUsedSequence, lastSequence);
+            if (context.endsAfterLoss && lastSequence >= inFlight.nextSequence())
+            {
+                market.onDurable(lastSequence); // It is of an earlier process, so this client could not resend it.
             }
         }
 
