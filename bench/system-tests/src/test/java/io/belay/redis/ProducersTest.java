@@ -179,9 +179,47 @@ class ProducersTest
         append(client, 1, 2);
         appendAsNewProducers(ClientWindows.CLIENTS_MAX + 2);
 
-        client.expectError(add(1), "ERR", "forgotten", "XPRODUCER");
-        client.expectError(add(3), "ERR", "forgotten", "XPRODUCER");
+        client.expectError(add(1), "ERR", "forgotten", "XPRODUCER ticks");
+        client.expectError(add(3), "ERR", "forgotten", "XPRODUCER ticks");
+        client.expectError("XADD ticks IDMP picked 1 * data other", "ERR", "XPRODUCER ticks", "from id 1");
+
+        // A name stays new while more producers come and go than the gateway has places for.
+        final String name = client.run("XPRODUCER ticks").text();
+        appendAsNewProducers(100);
+        client.send("XADD ticks IDMP " + name + " 1 * data other");
+        readIds(client, 1);
         assertEquals(numbers(2), stored().stream().filter((data) -> !"other".equals(data)).toList());
+    }
+
+    /** See redis/redis#15840 for producers that stay after a failed first append. */
+    @Test
+    @Tag("slow")
+    void shouldKeepPlacesForProducersWhateverNamesAreLeftUnused()
+    {
+        connect(gateways.start(GatewayConfigs.ofStreams(gateways.cluster(), TICKS)));
+        final List<String> names = Stream.generate(() -> client.run("XPRODUCER ticks").text()).limit(32).toList();
+        client.expectError("XPRODUCER ticks", "TRYAGAIN", "first frame");
+        for (int i = 0; i < 33; i++)
+        {
+            client.expectError("XADD ticks IDMP refused" + i + " 2 * data other", "ERR", "begins with id 1");
+        }
+
+        append(client, 1, 1);
+        client.expectError("XPRODUCER ticks", "TRYAGAIN", "first frame");
+        client.send("XADD ticks IDMP " + names.get(0) + " 1 * data 2", "XPRODUCER ticks");
+        readIds(client, 2);
+    }
+
+    /** See apache/kafka#23234. */
+    @Test
+    void shouldNotBeginWithTheSecondFrameIfTheFirstIsRefused()
+    {
+        client.send(add(1) + "x".repeat(Cluster.FRAME_LENGTH_MAX), add(2));
+        assertError(client.read(), "ERR", "bytes");
+        assertError(client.read(), "ERR", "begins with id 1");
+
+        append(client, 1, 2);
+        assertEquals(numbers(2), stored());
     }
 
     private void appendAsNewProducers(final int count)

@@ -72,5 +72,12 @@ class StreamRetentionTest
         fresh.expectError(resume, "ERR", "retention");
         final Reply reply = client.run(resume);
         assertTrue(reply.isError() || ids.get(ids.size() - retained - 1).equals(ids(reply.item(0).item(1)).get(0)));
+
+        // A producer outlives its frames, also across a restart. See apache/kafka#7388 and nats-io/nats-server#3272.
+        cluster.alpha().close();
+        cluster.start(Cluster.ALPHA).awaitOwner(TICKS, 2);
+        fresh.expect("XADD ticks IDMP desk 1 * data first", "$0-0");
+        fresh.expectError("XADD ticks IDMP desk 1 * data other", "ERR", "other data");
+        assertEquals('$', fresh.run("XADD ticks IDMP desk 2 * data second").type());
     }
 }

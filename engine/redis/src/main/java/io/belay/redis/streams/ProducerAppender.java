@@ -30,6 +30,7 @@ final class ProducerAppender
     private static final String UNAVAILABLE = "the frames of a producer cannot be appended";
     private static final int RESEND_BYTES = 2 << 20;
     private static final long IDLE_CLOSE_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long WITHOUT_MARKET_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** A client that gives up on an append still resends the later ones, which would leave a gap. It is closed before that. */
     private static final long OUTCOME_TIMEOUT_MARGIN_NS = TimeUnit.HOURS.toNanos(1);
@@ -52,6 +53,9 @@ final class ProducerAppender
     private boolean isClientStale;
     private boolean isRetryInFlight;
     private String problem = "";
+
+    /** The producer that has a name from {@code XPRODUCER} and no frame yet, or null. Only this client can declare it new. */
+    private volatile Producer unusedName;
 
     private static final class Request
     {
@@ -98,6 +102,11 @@ final class ProducerAppender
      */
     void submit(final Job job, final Producer producer, final long id, final byte[] data)
     {
+        if (null == data)
+        {
+            unusedName = producer;
+        }
+
         unfinishedCount.incrementAndGet();
         inbox.add(new Request(job, producer, id, data));
     }
@@ -110,6 +119,19 @@ final class ProducerAppender
     boolean isIdle()
     {
         return 0 == unfinishedCount.get();
+    }
+
+    boolean hasUnusedName()
+    {
+        return null != unusedName;
+    }
+
+    private void releaseName(final Producer producer)
+    {
+        if (producer.equals(unusedName))
+        {
+            unusedName = null;
+        }
     }
 
     private void run()
@@ -152,7 +174,7 @@ final class ProducerAppender
         {
             inbox.await(unsent.isEmpty() ? IDLE_CLOSE_NS : nextConnectNs - System.nanoTime());
         }
-        else if (isIdle())
+        else if (isIdle() || (null == market && !isClientStale))
         {
             client.poll();
             inbox.await(MarketAppender.RETRY_NS);
@@ -167,19 +189,27 @@ final class ProducerAppender
     {
         client.close(); // Delivers an outcome for each request in flight.
         client = null;
+        market = null;
+        releaseName(connectedProducer);
         sentById.values().stream().sorted(Comparator.comparingLong((request) -> -request.id)).forEach(unsent::addFirst);
         sentById.clear();
         isClientStale = false;
         isRetryInFlight = false;
     }
 
-    /** Returns whether the client is that of the request's producer. Connecting is costly, so its rate is limited. */
+    /**
+     * Returns whether the client is that of the request's producer, and has opened the market. Connecting is costly for the node,
+     * so its rate is limited, and a client is kept for some seconds while its market has no owner.
+     */
     private boolean connect(final Request request)
     {
         if (null != client)
         {
             isClientStale = !request.producer.equals(connectedProducer);
-            return !isClientStale;
+            if (isClientStale || null != market)
+            {
+                return !isClientStale;
+            }
         }
 
         if (System.nanoTime() - nextConnectNs < 0)
@@ -188,15 +218,25 @@ final class ProducerAppender
         }
 
         nextConnectNs = System.nanoTime() + MarketAppender.RETRY_NS;
-        connectedProducer = request.producer;
+        if (null == client)
+        {
+            connectedProducer = request.producer;
+            lastProgressNs = System.nanoTime();
+            client = newClient(request);
+        }
+
         connectionCount++;
-        final long clientId = request.producer.clientId();
-        final BelayClient.Context context = MarketAppender.configure(contexts.get()).resendBufferLength(RESEND_BYTES)
-            .outcomeTimeoutNs(runtime.timeoutNs() + OUTCOME_TIMEOUT_MARGIN_NS).outcomeHandler(this::onOutcome);
-        client = BelayClient.connect(request.isForNewProducer() ? context.newClientId(clientId) : context.clientId(clientId));
         market = client.market(request.producer.market());
         lastProgressNs = System.nanoTime();
         return true;
+    }
+
+    private BelayClient newClient(final Request request)
+    {
+        final long clientId = request.producer.clientId();
+        final BelayClient.Context context = MarketAppender.configure(contexts.get()).resendBufferLength(RESEND_BYTES)
+            .endAfterLoss(true).outcomeTimeoutNs(runtime.timeoutNs() + OUTCOME_TIMEOUT_MARGIN_NS).outcomeHandler(this::onOutcome);
+        return BelayClient.connect(request.isForNewProducer() ? context.newClientId(clientId) : context.clientId(clientId));
     }
 
     private void send()
@@ -217,7 +257,7 @@ final class ProducerAppender
         {
             problem = ex.getMessage();
             runtime.warn(UNAVAILABLE, problem);
-            isClientStale = null != client;
+            isClientStale = null != market || (null != client && System.nanoTime() - lastProgressNs >= WITHOUT_MARKET_NS);
         }
     }
 
@@ -237,6 +277,7 @@ final class ProducerAppender
 
         if (request.isForNewProducer())
         {
+            unusedName = request.producer; // An earlier attempt to connect may have released it.
             finish(request).complete(Reply.bulk(request.producer.name()));
             return true;
         }
@@ -269,6 +310,7 @@ final class ProducerAppender
 
         if (sentById.isEmpty())
         {
+            releaseName(request.producer);
             oldestSentId = request.id;
             lastProgressNs = System.nanoTime();
         }
@@ -289,7 +331,7 @@ final class ProducerAppender
 
         refuse(request, 1 == nextId ?
             request + " is not the first, but the market has no record of this producer: a new one begins with id 1, and one " +
-            "that the market has forgotten needs a new name from XPRODUCER" :
+            "that the market has forgotten needs a new name from XPRODUCER " + request.producer.market() :
             request + " would leave a gap: the next id is " + nextId);
         return true;
     }
@@ -297,6 +339,13 @@ final class ProducerAppender
     private void giveUp(final Request request)
     {
         final String reason = problem.isEmpty() ? "check 'belay status'" : problem;
+        if (request.isForNewProducer())
+        {
+            releaseName(request.producer);
+        }
+
+        // The client may have counted this id, and would then append the next one.
+        isClientStale = null != market && !hasUnusedName();
         if (request.isInDoubt)
         {
             finish(request).abandon("the outcome of " + request + " is unknown: " + reason);
@@ -359,7 +408,8 @@ final class ProducerAppender
             case OTHER_CONTENT -> request + " is already stored with other data: use each id for one frame, and each name for " +
                 "one producer";
             case CLIENT_FORGOTTEN -> request + " cannot be checked, because the market has forgotten some of its clients and " +
-                "has no record of this one. Nothing was appended now: get a new name from XPRODUCER";
+                "cannot tell a new name from one of those. Nothing was appended now. Call XPRODUCER " +
+                request.producer.market() + ", keep the name that it returns, and number that name's frames from id 1";
             case FRAME_TOO_LONG, UNKNOWN_MARKET, BAD_REQUEST, UNSUPPORTED_VERSION ->
                 outcome.isRefused() && !request.isInDoubt ? request + " was refused with " + outcome.code() : null;
             default -> null;

@@ -4,7 +4,6 @@ import io.belay.client.BelayClient;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,13 @@ import java.util.function.Supplier;
 final class Producers
 {
     /** Each producer takes a thread, and one of the sessions of the market's owner. */
-    private static final int COUNT_MAX = 64;
+    private static final int COUNT_MAX = 80;
+
+    /** The producers of a market without an owner stay busy, and must leave places for those of other markets. */
+    private static final int MARKET_COUNT_MAX = 64;
+
+    /** A name from {@code XPRODUCER} keeps its place until its first frame, or until its client is closed as idle. */
+    private static final int UNUSED_NAMES_MAX = 32;
 
     private final Supplier<BelayClient.Context> contexts;
     private final GatewayRuntime runtime;
@@ -37,10 +42,18 @@ final class Producers
         ProducerAppender appender = appendersByProducer.get(producer);
         if (null == appender)
         {
-            appender = takeUnused();
+            if (null == data && appenders.stream().filter(ProducerAppender::hasUnusedName).count() >= UNUSED_NAMES_MAX)
+            {
+                job.failTemporarily(UNUSED_NAMES_MAX + " names from XPRODUCER are waiting for their first frame at this " +
+                    "gateway, each for up to a minute: ask for a name only when there is a frame to send");
+                return;
+            }
+
+            appender = takeUnused(producer.market());
             if (null == appender)
             {
-                job.failTemporarily("this gateway is busy with " + COUNT_MAX + " other producers: use fewer, or another gateway");
+                job.failTemporarily("this gateway is busy with other producers, of which it serves " + MARKET_COUNT_MAX +
+                    " in a market and " + COUNT_MAX + " in all: use fewer, or another gateway");
                 return;
             }
 
@@ -50,20 +63,22 @@ final class Producers
         appender.submit(job, producer, id, data);
     }
 
-    private ProducerAppender takeUnused()
+    private ProducerAppender takeUnused(final String market)
     {
-        if (appenders.size() < COUNT_MAX)
+        final boolean isMarketFull =
+            appendersByProducer.keySet().stream().filter((each) -> market.equals(each.market())).count() >= MARKET_COUNT_MAX;
+        if (!isMarketFull && appenders.size() < COUNT_MAX)
         {
             appenders.add(new ProducerAppender(contexts, runtime, listener));
             return appenders.get(appenders.size() - 1);
         }
 
-        for (final Iterator<ProducerAppender> each = appendersByProducer.values().iterator(); each.hasNext();)
+        for (final Map.Entry<Producer, ProducerAppender> each : appendersByProducer.entrySet())
         {
-            final ProducerAppender appender = each.next();
-            if (appender.isIdle())
+            final ProducerAppender appender = each.getValue();
+            if (appender.isIdle() && !appender.hasUnusedName() && (!isMarketFull || market.equals(each.getKey().market())))
             {
-                each.remove();
+                appendersByProducer.remove(each.getKey());
                 return appender;
             }
         }

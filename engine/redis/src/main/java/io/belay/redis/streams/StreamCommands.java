@@ -8,7 +8,6 @@ import io.belay.redis.command.CommandException;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
 import io.belay.redis.command.RedisStatistic;
-import io.belay.redis.command.WorkerPool;
 import io.belay.redis.resp.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,7 +49,7 @@ public final class StreamCommands
     private final Map<String, MarketAppender> appendersByMarket = new HashMap<>();
     private final Producers producers;
     private final StreamReader reader;
-    private final WorkerPool<JournalReads> idLookups;
+    private final IdLookups idLookups;
 
     /** The last frame of each market that this gateway has acknowledged. Later reads wait for it, even beside a standby. */
     private final Map<String, Acknowledged> acknowledged = new ConcurrentHashMap<>();
@@ -66,7 +65,7 @@ public final class StreamCommands
         this.writable = writable;
         this.runtime = runtime;
         producers = new Producers(clients, runtime, this::onCommitted);
-        idLookups = new WorkerPool<>(runtime, "ids", 1, () -> new JournalReads(source, new CursorCache(), runtime));
+        idLookups = new IdLookups(source, writable.size(), runtime);
         reader = readable.isEmpty() ? null : new StreamReader(source, new CursorCache(), readable, runtime);
         for (final String market : new TreeSet<>(writable))
         {
@@ -242,7 +241,7 @@ public final class StreamCommands
         else
         {
             final long deadlineNs = System.nanoTime() + runtime.timeoutNs();
-            idLookups.execute((journal) -> lookUpId(journal, job, market, txid, deadlineNs, isRepeated));
+            idLookups.execute(market, (journal) -> lookUpId(journal, job, market, txid, deadlineNs, isRepeated));
         }
     }
 
