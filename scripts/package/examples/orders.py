@@ -19,6 +19,8 @@ def repeat(command):
     while True:
         try:
             return command()
+        except redis.exceptions.TryAgainError:  # Older versions of redis-py raise a ResponseError instead.
+            time.sleep(0.1)
         except (redis.ConnectionError, redis.TimeoutError, redis.ResponseError) as error:
             if isinstance(error, (redis.ResponseError, redis.AuthenticationError)) and not str(error).startswith("TRYAGAIN"):
                 raise

@@ -2,6 +2,7 @@ package io.belay.redis;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -34,6 +35,7 @@ class ExamplesTest
     final Gateways gateways = new Gateways();
 
     private final AtomicBoolean isReplyLost = new AtomicBoolean();
+    private final AtomicBoolean isTryAgainDue = new AtomicBoolean();
 
     @TempDir
     private Path directory;
@@ -53,6 +55,19 @@ class ExamplesTest
         Programs.assumeRedisPy();
 
         appendAndFollow("python", Programs.PYTHON, EXAMPLES.resolve("orders.py").toString());
+    }
+
+    /** Recent versions of redis-py raise a class of its own for {@code TRYAGAIN}, and remove that word from the message. */
+    @Test
+    void shouldRepeatAfterTheTryAgainErrorOfRecentRedisPy() throws IOException, InterruptedException
+    {
+        Programs.assumeRedisPy();
+
+        appendAndFollow("recent-python", Programs.PYTHON, "-c", """
+            import redis, runpy, sys
+            redis.connection.DefaultParser.EXCEPTION_CLASSES["TRYAGAIN"] = redis.exceptions.TryAgainError
+            runpy.run_path(sys.argv.pop(1))
+            """, EXAMPLES.resolve("orders.py").toString());
     }
 
     @Test
@@ -82,9 +97,11 @@ class ExamplesTest
         final List<String> append = command(program, startProxy("\\$\\d+\r\n\\d+-\\d+\r\n"), "append", producer);
 
         final List<String> first = Programs.run(directory, append, "buy 1\nbuy 1\n").lines().toList();
+        isTryAgainDue.set(true);
         final List<String> ids = Programs.run(directory, append, "buy 1\nbuy 1\nsell 2\n").lines().toList();
 
         assertTrue(isReplyLost.get());
+        assertFalse(isTryAgainDue.get());
         assertEquals(first, ids.subList(0, 2));
         assertEquals(ids, StreamsTest.ids(client.run("XRANGE orders (" + start + " +")));
         Await.until("the last order is printed", () -> follower.output().contains("sell 2"), follower::output);
@@ -152,6 +169,28 @@ class ExamplesTest
         assertEquals("*[$1]", client.pipeline("MULTI", "GET k", "EXEC").toString());
     }
 
+    /** See valkey-io/valkey#2120 for the watch, and valkey-io/valkey#1324 for the TTL and for concurrent writers. */
+    @Test
+    void shouldTreatAConditionalWriteThatSucceedsLikeAnyOther()
+    {
+        final RespClient other = gateways.connect(gateway);
+        for (final String command : List.of("DELIFEQ k 1", "SET k 1 IFEQ 1"))
+        {
+            client.pipeline("SET k 1 EX 1000", "WATCH k");
+            other.run(command);
+            assertEquals("*nil", client.pipeline("MULTI", "GET k", "EXEC").toString());
+        }
+
+        client.expect("TTL k", ":-1");
+        client.send("SET expired 1 PXAT 1", "SET expired 2 IFEQ 1", "DELIFEQ expired 1");
+        client.expectReplies("+OK", "$nil", ":0");
+
+        final List<RespClient> rivals = List.of(client, other, gateways.connect(gateways.start(gateways.config(Gateways.PLAIN))));
+        rivals.forEach((rival) -> rival.expect("GET k", "$1"));
+        rivals.forEach((rival) -> rival.send("SET k 2 IFEQ 1"));
+        assertEquals(List.of("$nil", "$nil", "+OK"), rivals.stream().map((rival) -> rival.read().toString()).sorted().toList());
+    }
+
     /** Returns the port of a proxy to the gateway, which closes the connection instead of passing on the first matching reply. */
     private int startProxy(final String lostReply) throws IOException
     {
@@ -177,12 +216,15 @@ class ExamplesTest
             final byte[] bytes = new byte[1 << 16];
             for (int length = replies.read(bytes); length > 0; length = replies.read(bytes))
             {
-                if (lostReply.matcher(new String(bytes, 0, length, ISO_8859_1)).find() && !isReplyLost.getAndSet(true))
+                final String reply = new String(bytes, 0, length, ISO_8859_1);
+                final boolean isMatch = lostReply.matcher(reply).find();
+                if (isMatch && !isReplyLost.getAndSet(true))
                 {
                     return;
                 }
 
-                front.getOutputStream().write(bytes, 0, length);
+                front.getOutputStream().write(
+                    (isMatch && isTryAgainDue.getAndSet(false) ? "-TRYAGAIN no owner\r\n" : reply).getBytes(ISO_8859_1));
             }
         }
     }
