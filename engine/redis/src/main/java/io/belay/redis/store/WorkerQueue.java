@@ -3,6 +3,7 @@ package io.belay.redis.store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,12 +16,16 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * Only a few tasks run at a time. One that makes no progress is <em>stalled</em>. It keeps its thread, because its call cannot be
  * ended without leaving a write in doubt, but it counts only against the tasks that need all of its shards too. Those wait here,
- * without a thread. Thread-safe.
+ * without a thread. Many combinations of shards include an unavailable one, so once many tasks are stalled, a task also waits if
+ * it needs what several of them have in common. Thread-safe.
  */
 final class WorkerQueue<T extends WorkerQueue.Task>
 {
     /** The limit of running and stalled tasks together, as a multiple of the number that may run. */
     static final int THREADS_FACTOR = 8;
+
+    /** From this multiple on, the stalled tasks are compared. Fewer would too often blame a healthy shard for two outages. */
+    private static final int COMPARED_FACTOR = 3;
 
     static final long STALL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -85,9 +90,10 @@ final class WorkerQueue<T extends WorkerQueue.Task>
         final long nowNs = clock.nanoTime();
         final List<T> running = started.stream().filter((task) -> isStalled(task, nowNs)).toList();
         final List<T> all = new ArrayList<>(running);
+        final List<Set<String>> suspects = findSuspects(nowNs);
         waitersByShards.forEach((shards, waiters) ->
         {
-            if (running.stream().anyMatch((task) -> shards.containsAll(task.shards())))
+            if (running.stream().anyMatch((task) -> shards.containsAll(task.shards())) || isSuspect(shards, suspects))
             {
                 waiters.forEach((waiter) -> all.add(waiter.task()));
             }
@@ -99,6 +105,32 @@ final class WorkerQueue<T extends WorkerQueue.Task>
     private static boolean isStalled(final Task task, final long nowNs)
     {
         return nowNs - task.progressNs() >= STALL_NS;
+    }
+
+    /** Returns, for each shard that several stalled tasks need, the shards that all of those need. One of them is at fault. */
+    private List<Set<String>> findSuspects(final long nowNs)
+    {
+        if (started.size() < activeMax * COMPARED_FACTOR)
+        {
+            return List.of();
+        }
+
+        final Map<String, List<Set<String>>> stalledByShard = new HashMap<>();
+        started.stream().filter((task) -> isStalled(task, nowNs)).map(Task::shards).forEach((shards) ->
+            shards.forEach((shard) -> stalledByShard.computeIfAbsent(shard, (unused) -> new ArrayList<>()).add(shards)));
+
+        return stalledByShard.values().stream().filter((sets) -> sets.size() >= activeMax).map((sets) ->
+        {
+            final Set<String> common = new HashSet<>(sets.get(0));
+            sets.forEach(common::retainAll);
+            return common;
+        }).distinct().toList();
+    }
+
+    /** A task with a single shard is never held back by a guess, because such tasks have threads of their own. */
+    private static boolean isSuspect(final Set<String> shards, final List<Set<String>> suspects)
+    {
+        return !suspects.isEmpty() && shards.size() > 1 && suspects.stream().anyMatch(shards::containsAll);
     }
 
     private void startWaiters()
@@ -120,11 +152,12 @@ final class WorkerQueue<T extends WorkerQueue.Task>
             return null;
         }
 
+        final List<Set<String>> suspects = findSuspects(nowNs);
         ArrayDeque<Waiter<T>> oldest = null;
         for (final Map.Entry<Set<String>, ArrayDeque<Waiter<T>>> each : waitersByShards.entrySet())
         {
             final boolean isOlder = null == oldest || each.getValue().element().number() < oldest.element().number();
-            oldest = isOlder && mayStart(each.getKey(), nowNs) ? each.getValue() : oldest;
+            oldest = isOlder && !isSuspect(each.getKey(), suspects) && mayStart(each.getKey(), nowNs) ? each.getValue() : oldest;
         }
 
         final T task = null == oldest ? null : oldest.remove().task();
@@ -136,7 +169,7 @@ final class WorkerQueue<T extends WorkerQueue.Task>
         return task;
     }
 
-    /** Many combinations of shards include an unavailable one, so the last threads are only for tasks with a single shard. */
+    /** Several outages can stall many combinations of shards, so the last threads are only for tasks with a single shard. */
     private boolean mayStart(final Set<String> shards, final long nowNs)
     {
         int activeCount = 0;

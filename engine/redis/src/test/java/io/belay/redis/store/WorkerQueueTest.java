@@ -96,11 +96,26 @@ class WorkerQueueTest
     }
 
     @Test
+    void shouldKeepThreadsForHealthyCombinationsWhateverCombinationsIncludeTheStalledShard()
+    {
+        for (int i = 0; i < 100; i++)
+        {
+            add("dead", "a", "shard" + i / 2);
+            add("dead", "shard" + i);
+            stall();
+        }
+
+        assertTrue(started.containsAll(List.of(add("a", "shard0"), add("shard1", "shard2"))));
+        assertTrue(started.size() <= 10, () -> started.size() + " threads");
+        assertEquals(200, queue.stalled().size());
+    }
+
+    @Test
     void shouldKeepThreadsForSingleShardsWhateverCombinationsStall()
     {
         for (int i = 0; i < 100; i++)
         {
-            add("dead", "shard" + i);
+            add("dead" + i, "shard" + i);
             stall();
         }
 
