@@ -4,6 +4,7 @@ import static io.belay.redis.Gateways.PLAIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.belay.redis.command.RedisStatistic;
+import io.belay.transport.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -99,6 +100,24 @@ class IsolationTest
     private static String sized(final int lengthBytes, final String hex)
     {
         return HexFormat.of().toHexDigits(hex.length() / 2, 2 * lengthBytes) + hex;
+    }
+
+    @Test
+    void shouldCountTheMemoryOfUnfinishedHandshakes() throws IOException, InterruptedException, GeneralSecurityException
+    {
+        gateways.emptied(PLAIN);
+        final TestCertificate certificate = TestCertificate.create(directory, "EC");
+        final RedisGateway gateway =
+            gateways.start(gateways.config(PLAIN).tls(certificate.certificate(), certificate.key()).memoryBytes(1 << 20));
+
+        // A whole record with the first half of a ClientHello of 32,000 bytes.
+        final byte[] half = HexFormat.of().parseHex("160301" + sized(2, "01007d00" + "00".repeat(16_000)));
+        for (int i = 0; i < 40; i++)
+        {
+            gateways.socket(gateway).getOutputStream().write(half);
+        }
+
+        Await.until("connections are closed", () -> gateway.get(RedisStatistic.EVICTED_CONNECTIONS) > 0);
     }
 
     /** JDK 17 reports an invalid name in the extension certificate_authorities with an unchecked exception. */

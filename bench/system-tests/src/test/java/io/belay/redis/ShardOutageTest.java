@@ -9,6 +9,7 @@ import static io.belay.redis.Gateways.SHARDED;
 import static io.belay.redis.Gateways.TICKS;
 import static io.belay.redis.RespClient.assertError;
 import static io.belay.redis.command.RedisStatistic.COMMANDS;
+import static io.belay.redis.command.RedisStatistic.EVICTED_CONNECTIONS;
 import static io.belay.redis.command.RedisStatistic.UNAVAILABLE_REPLIES;
 import static io.belay.redis.command.RedisStatistic.UNREACHABLE_SHARDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -112,6 +113,25 @@ class ShardOutageTest
         client.expect("KEYS an*", "*[$anna]");
         Stream.of("held0", "held4").forEach((key) -> client.expect("SET " + key + " 2", "+OK"));
         assertEquals(0, gateway.get(UNAVAILABLE_REPLIES));
+    }
+
+    /** Such a request has 10 bytes, but its command takes about a kilobyte of the heap. */
+    @Test
+    void shouldStartOnlyAsManySmallCommandsAsFitInTheMemoryAndCloseNobody() throws IOException
+    {
+        final int memoryBytes = 8 << 20;
+        final RedisGateway gateway = gateways.start(config().memoryBytes(memoryBytes));
+        final RespClient client = gateways.connect(gateway);
+        client.expect("GET anna", "$1");
+        for (int i = 0; i < 40; i++)
+        {
+            started(gateway, 1, Collections.nCopies(1_000, "INCR zoe").toArray(String[]::new));
+        }
+
+        client.send(Collections.nCopies(100, "INCR amount").toArray(String[]::new));
+        assertEquals(5_050, Stream.generate(client::read).limit(100).mapToLong(Reply::number).sum());
+        assertTrue(gateway.get(COMMANDS) < memoryBytes / 1_000, () -> gateway.get(COMMANDS) + " commands");
+        assertEquals(0, gateway.get(EVICTED_CONNECTIONS));
     }
 
     @Test

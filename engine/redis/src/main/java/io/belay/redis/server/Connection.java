@@ -29,6 +29,13 @@ final class Connection
     static final int WINDOW = 1_024;
 
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
+
+    /** A connection may have this much in flight whatever the others have. */
+    private static final long OWN_IN_FLIGHT_BYTES = 8 << 10;
+
+    /** The objects that any command needs while it is in flight. */
+    private static final int COMMAND_OVERHEAD_BYTES = 768;
+
     private static final long READ_AHEAD_BYTES = 64 << 10;
 
     /** While its commands wait, a connection reads further ahead, so that the timeouts of a long pipeline run together. */
@@ -302,7 +309,8 @@ final class Connection
     boolean mayStart(final Object order, final int weight)
     {
         return 0 == inFlightWeight ||
-            (keepsOrder(order) && inFlightWeight + weight <= WINDOW && inFlightBytes < IN_FLIGHT_BYTES_MAX);
+            (keepsOrder(order) && inFlightWeight + weight <= WINDOW &&
+            inFlightBytes < (server.hasRoomInFlight() ? IN_FLIGHT_BYTES_MAX : OWN_IN_FLIGHT_BYTES));
     }
 
     /** One market has several queues: one for each producer, and one for the appends without a producer. */
@@ -316,7 +324,7 @@ final class Connection
     /** Starts the current request, unless the starter throws. Its job supplies the reply. */
     void start(final Object order, final int weight, final long bytes, final Consumer<Job> starter)
     {
-        final InFlight command = new InFlight(weight, bytes);
+        final InFlight command = new InFlight(weight, bytes + COMMAND_OVERHEAD_BYTES);
         final long sinceNs = requests.arrivalNs() - progressNs > 0 ? requests.arrivalNs() : progressNs;
         command.hasStartedInTime = server.nowNs - sinceNs < runtime.timeoutNs();
         server.admit(new Job(command, session.isResp3, runtime, sinceNs), starter);
@@ -333,7 +341,8 @@ final class Connection
 
         inFlightOrder = order;
         inFlightWeight += weight;
-        inFlightBytes += bytes;
+        inFlightBytes += command.bytes;
+        server.inFlightBytes += command.bytes;
     }
 
     /**
@@ -350,6 +359,7 @@ final class Connection
         isBlocked = false;
         inFlightWeight -= command.weight;
         inFlightBytes -= command.bytes;
+        server.inFlightBytes -= command.bytes;
         runtime.addUndeliveredBytes(null == job.reply() ? 0 : -job.reply().length);
         if (isClosed())
         {

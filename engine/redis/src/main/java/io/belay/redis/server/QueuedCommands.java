@@ -15,9 +15,10 @@ final class QueuedCommands
     private static final long REPLY_BYTES_MAX = 2 << 20;
     private static final int OVERHEAD_BYTES = 96;
 
-    private final List<Queued> commands = new ArrayList<>();
+    private List<Queued> commands = new ArrayList<>();
     private long memoryBytes;
     private long replyBytes;
+    private int argumentCount;
     private boolean hasFailed;
 
     private record Queued(Command command, Arguments arguments)
@@ -29,6 +30,7 @@ final class QueuedCommands
         if (!hasFailed)
         {
             commands.add(new Queued(command, arguments));
+            argumentCount += arguments.count();
             memoryBytes += arguments.memoryBytes() + OVERHEAD_BYTES;
         }
 
@@ -42,7 +44,7 @@ final class QueuedCommands
     void fail()
     {
         hasFailed = true;
-        commands.clear();
+        commands = List.of();
         memoryBytes = 0;
     }
 
@@ -54,6 +56,11 @@ final class QueuedCommands
     long memoryBytes()
     {
         return memoryBytes + replyBytes;
+    }
+
+    int argumentCount()
+    {
+        return argumentCount;
     }
 
     /** Returns the operations for the store. The commands that use no keys are executed now. */

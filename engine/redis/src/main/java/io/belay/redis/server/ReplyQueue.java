@@ -2,17 +2,19 @@ package io.belay.redis.server;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.util.LinkedList;
+import java.util.Queue;
 
 /** The replies of one connection, in the order of its requests. Not thread-safe. */
+@SuppressWarnings("JdkObsolete") // An ArrayDeque would keep its largest size for as long as the connection is open.
 final class ReplyQueue
 {
-    private static final int OVERHEAD_BYTES = 32;
+    private static final int OVERHEAD_BYTES = 64;
 
     /** The replies behind the first one that is not known yet. */
-    private final ArrayDeque<Slot> slots = new ArrayDeque<>(2);
+    private final Queue<Slot> slots = new LinkedList<>();
 
-    private final ArrayDeque<byte[]> unsent = new ArrayDeque<>(2);
+    private final Queue<byte[]> unsent = new LinkedList<>();
     private int sentOffset;
     private long memoryBytes;
 

@@ -4,17 +4,20 @@ import io.belay.redis.command.Arguments;
 import io.belay.redis.resp.MalformedRequestException;
 import io.belay.redis.resp.RequestParser;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.util.LinkedList;
+import java.util.Queue;
 
 /** The requests of one connection that have not been executed. They are parsed one at a time. Not thread-safe. */
 final class RequestQueue
 {
-    private static final int OVERHEAD_BYTES = 96;
+    private static final int OVERHEAD_BYTES = 128;
 
     /** A connection parses about this much of its earlier input at a time, so that a backlog does not delay other clients. */
     private static final int TURN_BYTES = 128 << 10;
 
-    private final ArrayDeque<Input> unparsed = new ArrayDeque<>(1);
+    @SuppressWarnings("JdkObsolete") // An ArrayDeque would keep its largest size for as long as the connection is open.
+    private final Queue<Input> unparsed = new LinkedList<>();
+
     private int turnBytes;
     private RequestParser parser = new RequestParser();
     private ByteBuffer borrowed;

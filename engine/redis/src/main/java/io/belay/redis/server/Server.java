@@ -63,6 +63,9 @@ public final class Server
     /** The time at which the current cycle has begun. */
     long nowNs = startNs;
 
+    /** The requests in flight of all connections, open or closed. */
+    long inFlightBytes;
+
     /** The requests in flight whose connections are closed. */
     long orphanedBytes;
 
@@ -172,6 +175,12 @@ public final class Server
     boolean hasSpareMemory()
     {
         return memoryBytes < settings.memoryBytes() / 4;
+    }
+
+    /** Returns whether connections may deepen their pipelines. Making them wait avoids closing one at the limit of memory. */
+    boolean hasRoomInFlight()
+    {
+        return inFlightBytes < settings.memoryBytes() / 2;
     }
 
     /** Starts a job, unless clients that have left have filled the queues. Closing connections could not free that memory. */

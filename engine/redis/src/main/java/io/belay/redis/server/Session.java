@@ -20,7 +20,9 @@ final class Session
     private static final Reply QUEUED = Reply.status("QUEUED");
     private static final Set<String> WITHOUT_AUTHENTICATION = Set.of("auth", "hello", "quit", "reset");
     private static final long WATCHED_BYTES_MAX = 16 << 20;
-    private static final int WATCH_OVERHEAD_BYTES = 128;
+
+    /** What an argument needs in addition while it is watched or its command runs, as an element of sets and maps. */
+    private static final int KEY_OVERHEAD_BYTES = 128;
 
     final Connection connection;
     final Server server;
@@ -243,7 +245,7 @@ final class Session
 
         if (command instanceof Command.OnStreams onStreams)
         {
-            connection.start(order, weight, arguments.memoryBytes(), (job) -> onStreams.starter().accept(arguments, job));
+            connection.start(order, weight, bytesInUse(arguments), (job) -> onStreams.starter().accept(arguments, job));
             if ("xread".equals(command.syntax().name()) && hasWord(arguments, 1, "block"))
             {
                 connection.onBlocked();
@@ -256,10 +258,15 @@ final class Session
         else
         {
             submit(command instanceof Command.OnKeys onKeys ? onKeys.definition().bind(arguments) : watch(arguments),
-                weight, arguments.memoryBytes());
+                weight, bytesInUse(arguments));
         }
 
         return true;
+    }
+
+    private static long bytesInUse(final Arguments arguments)
+    {
+        return arguments.memoryBytes() + (long)KEY_OVERHEAD_BYTES * arguments.count();
     }
 
     private void submit(final Operation operation, final int weight, final long bytes)
@@ -294,7 +301,7 @@ final class Session
 
     private Operation watch(final Arguments arguments)
     {
-        final long bytes = arguments.memoryBytes() + (long)WATCH_OVERHEAD_BYTES * arguments.count();
+        final long bytes = bytesInUse(arguments);
         if (watchedBytes + bytes > WATCHED_BYTES_MAX)
         {
             watchedKeys().onWatchRefused();
@@ -322,7 +329,8 @@ final class Session
         }
 
         final Operation operation = keys.exec(commands.operations(this));
-        submit(operation, Connection.WINDOW, keysBytes + commands.memoryBytes());
+        submit(operation, Connection.WINDOW,
+            keysBytes + commands.memoryBytes() + (long)KEY_OVERHEAD_BYTES * commands.argumentCount());
     }
 
     Reply multi()

@@ -18,12 +18,16 @@ final class TlsTransport extends Transport
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+    /** The engine assembles handshake messages of up to 32 KiB, and keeps a transcript of them. */
+    private static final int HANDSHAKE_BYTES_MAX = 64 << 10;
+
     private final SSLEngine engine;
     private final ByteBuffer received;
     private final ByteBuffer encrypted;
     private final Consumer<Runnable> background;
     private ByteBuffer unread = NOTHING;
     private ByteBuffer unsent = NOTHING;
+    private int handshakeBytes;
     private boolean isEstablished;
     private boolean isReadInterrupted;
     private volatile boolean isComputing;
@@ -79,6 +83,12 @@ final class TlsTransport extends Transport
         {
             final SSLEngineResult result = isWrap ? engine.wrap(source, target) : engine.unwrap(source, target);
             isEstablished |= SSLEngineResult.HandshakeStatus.FINISHED == result.getHandshakeStatus();
+            if (!isWrap)
+            {
+                final boolean isData = result.bytesProduced() > 0;
+                handshakeBytes = isData ? 0 : Math.min(HANDSHAKE_BYTES_MAX, handshakeBytes + 2 * result.bytesConsumed());
+            }
+
             return result;
         }
         catch (final RuntimeException ex)
@@ -183,7 +193,7 @@ final class TlsTransport extends Transport
     @Override
     long memoryBytes()
     {
-        return (long)unread.capacity() + unsent.capacity();
+        return (long)unread.capacity() + unsent.capacity() + handshakeBytes;
     }
 
     @Override

@@ -1,9 +1,10 @@
 package io.belay.redis.store;
 
 import io.belay.redis.keys.Key;
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -13,14 +14,16 @@ import java.util.function.Consumer;
  */
 public final class Lane
 {
-    final ArrayDeque<StoreJob> waiting = new ArrayDeque<>(2);
+    @SuppressWarnings("JdkObsolete") // An ArrayDeque would keep its largest size for as long as the connection is open.
+    final Queue<StoreJob> waiting = new LinkedList<>();
+
     final GetOrder<StoreJob> gets;
 
     /** Whether the lane is in a queue of lanes, from which it will be advanced. */
     boolean isQueued;
 
     /** The last running write of each key, or null if the order across shards is kept. */
-    private final Map<Key, StoreJob> writers;
+    private Map<Key, StoreJob> writers;
 
     private int runningCount;
     private Group running;
@@ -81,6 +84,7 @@ public final class Lane
         if (null != writers)
         {
             job.orderedKeys.forEach((key) -> writers.remove(key, job));
+            writers = 0 == runningCount ? new HashMap<>() : writers; // A map keeps its largest size.
         }
     }
 
