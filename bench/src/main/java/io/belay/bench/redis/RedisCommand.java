@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "each SET is followed by WAITAOF 1 1 0.",
         "get: GETs per second on 64 connections, compared with Valkey.",
         "xadd: XADDs per second with 256 in flight on one connection, compared with appends of a Java client with and without " +
-            "batchAppends.",
+            "batchAppends; and XADDs with IDMP, compared with plain ones.",
         "set and get need Valkey, or Redis 7.2 or later, which they start on the loopback interface. Without it, their goals " +
             "are reported as not measured."})
 public final class RedisCommand extends PartsBenchmark

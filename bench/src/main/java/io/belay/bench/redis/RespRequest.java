@@ -22,6 +22,8 @@ final class RespRequest
     private static final String OK = "+OK\r\n";
     /** A bulk string with two numbers of 19 digits. */
     private static final int ID_REPLY_BYTES_MAX = 46;
+    /** A bulk string with a number of 19 digits. */
+    private static final int PRODUCER_ID_BYTES_MAX = 26;
     private static final int SHOWN_BYTES_MAX = 300;
 
     private final String name;
@@ -30,6 +32,10 @@ final class RespRequest
     /** Null if the reply is a stream id. */
     private final byte[] reply;
     private final int[] replyKeyOffsets;
+    /** Where the request gets the next id of its producer as a further argument, or 0. */
+    private int producerIdOffset;
+    private long lastProducerId;
+    private final StringBuilder digits = new StringBuilder();
     private long lastMilliseconds;
     private long lastCounter;
 
@@ -64,6 +70,18 @@ final class RespRequest
         return new RespRequest("XADD", command("XADD", market, "*", "data", "\0".repeat(Workload.VALUE_BYTES)), null);
     }
 
+    /** Like {@link #xadd}, with IDMP and the ids 1, 2, 3 and so on. */
+    static RespRequest xaddIdmp(final String market)
+    {
+        final String whole = command("XADD", market, "IDMP", "bench", "N", "*", "data", "\0".repeat(Workload.VALUE_BYTES));
+        final int offset = whole.lastIndexOf(bulk("N"));
+        final RespRequest request =
+            new RespRequest("XADD IDMP", whole.substring(0, offset) + whole.substring(offset + bulk("N").length()), null);
+        request.producerIdOffset = offset;
+
+        return request;
+    }
+
     /** Encodes a command, with one character for each byte. */
     static String command(final String... words)
     {
@@ -93,7 +111,7 @@ final class RespRequest
 
     int requestBytes()
     {
-        return request.length;
+        return request.length + (0 == producerIdOffset ? 0 : PRODUCER_ID_BYTES_MAX);
     }
 
     int replyBytesMax()
@@ -104,7 +122,28 @@ final class RespRequest
     void encode(final ByteBuffer output, final int key)
     {
         putKey(request, requestKeyOffsets, key);
-        output.put(request);
+        if (0 == producerIdOffset)
+        {
+            output.put(request);
+            return;
+        }
+
+        // The length is known only after the number, so the two lines of the bulk string are built in reverse order.
+        digits.setLength(0);
+        final int length = digits.append(++lastProducerId).length();
+        digits.append("\r\n$").append(length).append("\r\n");
+        output.put(request, 0, producerIdOffset);
+        putDigits(output, length + 2, digits.length());
+        putDigits(output, 0, length + 2);
+        output.put(request, producerIdOffset, request.length - producerIdOffset);
+    }
+
+    private void putDigits(final ByteBuffer output, final int from, final int to)
+    {
+        for (int i = from; i < to; i++)
+        {
+            output.put((byte)digits.charAt(i));
+        }
     }
 
     /**

@@ -15,7 +15,7 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.PartRecorder;
 
-/** Compares the throughput of pipelined XADDs on one connection with that of one Java client, in the same market. */
+/** Compares pipelined XADDs on one connection with the appends of one Java client, and with XADDs with IDMP, in one market. */
 record XaddPart(AlternatingRunner turns) implements Part<RedisFixture>
 {
     @Override
@@ -27,7 +27,7 @@ record XaddPart(AlternatingRunner turns) implements Part<RedisFixture>
     @Override
     public double seconds(final int rounds)
     {
-        return turns.seconds(3, 3, rounds);
+        return turns.seconds(4, 4, rounds);
     }
 
     @Override
@@ -38,11 +38,13 @@ record XaddPart(AlternatingRunner turns) implements Part<RedisFixture>
         final LocalCluster cluster = site.store().cluster();
         try (PlainAppends batched = new PlainAppends(cluster, RedisFixture.MARKET, Workload.VALUE_BYTES, true);
             PlainAppends unbatched = new PlainAppends(cluster, RedisFixture.MARKET, Workload.VALUE_BYTES, false);
-            RespLoad xadds = site.connect(RespRequest.xadd(RedisFixture.MARKET), 1, RedisGoals.PIPELINE_DEPTH))
+            RespLoad xadds = site.connect(RespRequest.xadd(RedisFixture.MARKET), 1, RedisGoals.PIPELINE_DEPTH);
+            RespLoad idempotent = site.connect(RespRequest.xaddIdmp(RedisFixture.MARKET), 1, RedisGoals.PIPELINE_DEPTH))
         {
             turns.take(notes, rounds, List.of(
                 warmSide(RedisGoals.XADD_BATCHED, "Java appends with batchAppends", batched.appends()),
                 warmSide(RedisGoals.XADD, "XADD at the gateway", xadds.loaded(site.processes())),
+                warmSide(RedisGoals.XADD_IDMP, "XADD IDMP at the gateway", idempotent.loaded(site.processes())),
                 warmSide(RedisGoals.XADD_UNBATCHED, "Java appends with default settings", unbatched.appends())));
             site.requireServing();
         }
@@ -63,6 +65,6 @@ record XaddPart(AlternatingRunner turns) implements Part<RedisFixture>
     @Override
     public List<Goal> goals(final Findings found)
     {
-        return List.of(RedisGoals.xadd(found.results()));
+        return List.of(RedisGoals.xadd(found.results()), RedisGoals.xaddIdmp(found.results()));
     }
 }

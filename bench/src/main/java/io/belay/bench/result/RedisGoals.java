@@ -19,6 +19,8 @@ public final class RedisGoals
     public static final String XADD = "xadd.gateway";
     public static final String XADD_BATCHED = "xadd.java-batched";
     public static final String XADD_UNBATCHED = "xadd.java-unbatched";
+    /** XADDs with IDMP per second. */
+    public static final String XADD_IDMP = "xadd.gateway-idmp";
     /** The number of connections at which SETs and GETs per second are compared. */
     public static final int CONNECTIONS = 64;
     /** The number of requests in flight at which XADDs and appends are compared. */
@@ -48,6 +50,12 @@ public final class RedisGoals
     {
         return results.ratio(
             "XADD/s, " + PIPELINE_DEPTH + " in flight, against batched Java appends", atLeast(0.4, 0.8), XADD, XADD_BATCHED);
+    }
+
+    public static Goal xaddIdmp(final Results results)
+    {
+        return results.ratio(
+            "XADD IDMP/s, " + PIPELINE_DEPTH + " in flight, against plain XADD", atLeast(0.8, 1), XADD_IDMP, XADD);
     }
 
     /** Returns the rate of XADDs relative to a Java client with default settings. No goal applies to it. */

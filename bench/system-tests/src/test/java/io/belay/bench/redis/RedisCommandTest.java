@@ -56,6 +56,7 @@ final class RedisCommandTest
             figure(RedisGoals.LATENCY, 160), figure(RedisGoals.LATENCY_JAVA, 100),
             figure(RedisGoals.SET, 300), figure(RedisGoals.SET_VALKEY, 100),
             figure(RedisGoals.GET, 40), figure(RedisGoals.GET_VALKEY, 100),
+            figure(RedisGoals.XADD_IDMP, 27),
             figure(RedisGoals.XADD, 30), figure(RedisGoals.XADD_BATCHED, 100), figure(RedisGoals.XADD_UNBATCHED, 10)), false);
         final List<Goal> goals =
             List.of(RedisGoals.latency(results), RedisGoals.set(results), RedisGoals.get(results), RedisGoals.xadd(results));
@@ -63,6 +64,7 @@ final class RedisCommandTest
         assertEquals(List.of(1.5, 1.0, 0.4, 0.4), goals.stream().map(Goal::must).toList());
         assertEquals(List.of(1.2, 3.0, 1.0, 0.8), goals.stream().map(Goal::aim).toList());
         assertEquals(List.of(Goal.MISSED, Goal.AIM, Goal.MUST, Goal.MISSED), goals.stream().map(Goal::met).toList());
+        assertEquals(Goal.MUST, RedisGoals.xaddIdmp(results).met());
         assertEquals(3.0, RedisGoals.xaddAgainstUnbatched(results).median());
     }
 
@@ -89,7 +91,7 @@ final class RedisCommandTest
     @WholeBenchmark
     void shouldMeasureThePartsThatNeedNoValkeyAndLeaveNothingBehind() throws IOException
     {
-        assertEquals(List.of(1, 1), measure("latency,xadd", 0).goals().stream().map(Goal::rounds).toList(), out::toString);
+        assertEquals(List.of(1, 1, 1), measure("latency,xadd", 0).goals().stream().map(Goal::rounds).toList(), out::toString);
         try (Stream<Path> remaining = Files.list(directory.resolve("run")))
         {
             assertEquals(List.of(), remaining.toList());
