@@ -6,11 +6,12 @@ import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /** Reads a range from one particular shard, whatever the routes say. The range must not change meanwhile. */
@@ -48,31 +49,40 @@ final class FencedRangeReader
         while (resume.length > 0);
     }
 
-    /** Returns a digest of the keys, their values and their timestamps. */
-    byte[] digest(final Range range)
+    /** Returns the items. Each page is read when it is needed. */
+    Iterator<Item> items(final Range range)
     {
-        final MessageDigest digest = newDigest();
-        read(range, (items) -> items.forEach((item) ->
+        return new Iterator<>()
         {
-            digest.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(item.timestamp()).putInt(item.key().length)
-                .putInt(item.value().length).flip());
-            digest.update(item.key());
-            digest.update(item.value());
-        }));
+            private final Queue<Item> page = new ArrayDeque<>();
+            private byte[] resume = range.from;
+            private boolean hasMorePages = true;
 
-        return digest.digest();
-    }
+            @Override
+            public boolean hasNext()
+            {
+                while (page.isEmpty() && hasMorePages)
+                {
+                    final List<Item> items = new ArrayList<>();
+                    resume = connection.withLock(() -> readPage(resume, range.to, items));
+                    hasMorePages = resume.length > 0;
+                    page.addAll(items);
+                }
 
-    private static MessageDigest newDigest()
-    {
-        try
-        {
-            return MessageDigest.getInstance("SHA-256");
-        }
-        catch (final NoSuchAlgorithmException ex)
-        {
-            throw new IllegalStateException("every JDK has SHA-256", ex);
-        }
+                return !page.isEmpty();
+            }
+
+            @Override
+            public Item next()
+            {
+                if (!hasNext())
+                {
+                    throw new NoSuchElementException();
+                }
+
+                return page.remove();
+            }
+        };
     }
 
     /** Returns where the next page begins. Only the last value of a page can be incomplete. */

@@ -11,6 +11,8 @@ import org.agrona.CloseHelper;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -137,13 +139,20 @@ final class RangeTransfer
 
     private void requireCompleteCopy(final long releasedAt, final boolean expectsMark)
     {
-        final RangeTable table = RangeTable.decode(connection.withLock(
-            () -> ShardQueries.inspect(connection, destination, ReadSubject.RANGES, ReadMode.CURRENT)).record());
-        if (null == table || (table.hasIncompleteCopy(transfer) && !hasEqualCopy(releasedAt, expectsMark)))
+        // Another mover may complete a long comparison first. Clients can then change the copy.
+        if (hasUnmarkedCopy() && !hasEqualCopy(releasedAt, expectsMark) && hasUnmarkedCopy())
         {
             throw new StoreException(Result.ABORTED, "shard '" + destination.market() + "' may lack some of the keys " + range +
                 ", which shard '" + source.market() + "' has released: run 'belay kv shards --check --repair'");
         }
+    }
+
+    private boolean hasUnmarkedCopy()
+    {
+        final RangeTable table = RangeTable.decode(connection.withLock(
+            () -> ShardQueries.inspect(connection, destination, ReadSubject.RANGES, ReadMode.CURRENT)).record());
+
+        return null == table || table.hasIncompleteCopy(transfer);
     }
 
     /** A copy without the mark is complete if the mover was of release 0.3.0, or if the destination has lost only the mark. */
@@ -152,10 +161,12 @@ final class RangeTransfer
         boolean isCopyRead = false;
         try
         {
-            final byte[] copy = new FencedRangeReader(connection, destination, ReadSubject.EXPORT, 0).digest(range);
+            final Iterator<Item> copy = new FencedRangeReader(connection, destination, ReadSubject.EXPORT, 0).items(range);
+            final Iterator<Item> items = copy.hasNext() ? copy : Collections.emptyIterator();
             isCopyRead = true;
 
-            return Arrays.equals(copy, new FencedRangeReader(connection, source, ReadSubject.EXPORT, releasedAt).digest(range));
+            return RangeComparison.isComplete(
+                items, new FencedRangeReader(connection, source, ReadSubject.EXPORT, releasedAt).items(range));
         }
         catch (final StoreException ex)
         {
