@@ -54,7 +54,9 @@ final class ColdWriter implements AutoCloseable
         storePoints = node.stores().stream().map((each) -> new StoreRecoveryPoints(each, config.cold().intervalNs())).toList();
         this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
-        searchStore = storePoints.isEmpty() ? null : config.coldTier().open();
+        // With the limiter of the uploads, reading the snapshots after a restart would delay those.
+        searchStore = storePoints.isEmpty() ? null :
+            new ThrottledStore(config.coldTier().open(), new RateLimiter(config.bytesPerSecond()));
         workers = new ArrayList<>(List.of(
             new SupervisedWorker("cold tier", new ColdUploadSession(context, store), log),
             new SupervisedWorker("cold tier check", new ColdCheckSession(context, checkStore), log),

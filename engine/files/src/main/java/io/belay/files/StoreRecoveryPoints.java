@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 import io.belay.files.cold.RecoveryPoint;
@@ -18,10 +19,12 @@ import io.belay.files.store.SegmentStore;
 final class StoreRecoveryPoints
 {
     /** Each search lists all markets of the store, whose uploads may be spread over the interval. */
-    private static final int SEARCHES_PER_INTERVAL_MAX = 10;
+    private static final int SEARCHES_PER_INTERVAL_MAX = 2;
 
     private final StorePoints store;
     private final long intervalNs;
+    /** The oldest upload of each market that was seen to be beyond the point found. */
+    private final Map<String, RecoveryPoint> uncovered = new ConcurrentHashMap<>();
     private volatile Map<String, RecoveryPoint> found = Map.of();
     /** Why the last search has failed, or empty. */
     private volatile String problem = "";
@@ -88,11 +91,14 @@ final class StoreRecoveryPoints
             return own;
         }
 
+        // A search may take long. The uploads that it has yet to cover must grow old meanwhile, or no alert would fire.
+        final long uncoveredMs = RecoveryPoint.State.OK != point.state() ? 0 :
+            uncovered.merge(market, own, (oldest, newest) -> oldest.txid() > point.txid() ? oldest : newest).timeMs();
         final boolean isOk = RecoveryPoint.State.OK == own.state();
 
         return new RecoveryPoint(!isOk ? own.state() : problem.isEmpty() ? point.state() : RecoveryPoint.State.UNKNOWN,
             point.txid(), point.timeMs(),
-            LongStream.of(own.pendingSinceMs(), point.pendingSinceMs()).filter((ms) -> ms > 0).min().orElse(0),
+            LongStream.of(own.pendingSinceMs(), point.pendingSinceMs(), uncoveredMs).filter((ms) -> ms > 0).min().orElse(0),
             !own.reason().isEmpty() ? own.reason() : problem.isEmpty() ? point.reason() : problem);
     }
 }

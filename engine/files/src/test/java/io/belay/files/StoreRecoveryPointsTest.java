@@ -73,12 +73,38 @@ class StoreRecoveryPointsTest implements StorePoints
     }
 
     @Test
+    void shouldCountUploadsAsPendingWhileASearchIsSlow() throws IOException
+    {
+        inColdTier = point(10, 0);
+        updated(point(10, 0), 0);
+        assertEquals(point(10, 2000), reported(point(20, 2100)));
+        assertEquals(point(10, 2000), reported(point(90, 9100)));
+
+        inColdTier = point(90, 0);
+        assertEquals(point(90, 0), updated(point(90, 0), INTERVAL_NS));
+        assertEquals(point(90, 9500), reported(point(95, 0)));
+    }
+
+    @Test
+    void shouldSearchTwicePerIntervalHoweverManyUploadsThereAre() throws IOException
+    {
+        for (long nowNs = 0; nowNs < INTERVAL_NS; nowNs++)
+        {
+            inColdTier = point(1 + nowNs, 0);
+            updated(inColdTier, nowNs);
+        }
+
+        assertEquals(2, searchCount);
+    }
+
+    @Test
     void shouldReportNoTxidThatItHasNotFound() throws IOException
     {
         assertEquals(RecoveryPoint.State.UNKNOWN, reported(point(10, 0)).state());
+        assertEquals(0, reported(point(10, 0)).pendingSinceMs()); // An idle store has nothing pending after a restart.
         inColdTier = point(10, 0);
         assertEquals(point(10, 0), updated(point(10, 0), 0));
-        assertEquals(point(10, 0), reported(point(20, 0)));
+        assertEquals(point(10, 2000), reported(point(20, 0)));
 
         inColdTier = null;
         assertThrows(IOException.class, () -> updated(point(20, 0), INTERVAL_NS));
