@@ -351,6 +351,34 @@ class StoreCutTest
     }
 
     @Test
+    void shouldLeaveOutNothingForAnAbandonedLockOrAResentCommitWithoutItsPrepare() throws IOException
+    {
+        move();
+        prepare(newId());
+        second.stopUploads();
+        passMs(HOUR_MS);
+        first.apply(TestShardFrames.commit(new CommandId(first.hlc, 1L << 62), TestCommand.putting("a", "1"), 1),
+            ResultCode.ABORTED);
+
+        assertEquals(Map.of(), stops());
+    }
+
+    @Test
+    void shouldAdvanceAgainWhenTheUploadsOfAShardResume() throws IOException
+    {
+        move();
+        second.stopUploads();
+        final CommandId id = newId();
+        second.apply(TestShardFrames.resolve(id, commit(id, prepare(id))));
+        final StoreCut cut = newCut();
+        assertEquals(first.txid(), cut.find().get(FIRST).txid());
+        assertEquals(first.txid(), cut.extend(Map.of(FIRST, first.log(), PEER, second.log())).get(FIRST).txid());
+
+        second.stopUploads();
+        assertEquals(Map.of(), cut.extend(Map.of(FIRST, first.log(), PEER, second.log())));
+    }
+
+    @Test
     void shouldKeepTheDecisionOfAnOldLock() throws IOException
     {
         move();
