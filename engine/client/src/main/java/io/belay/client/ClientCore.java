@@ -522,23 +522,27 @@ final class ClientCore implements Session.Listener
 
         final long nowNs = clock.nanoTime();
         market.incarnation(RefusalCode.NONE == code ? incarnation : 0);
-        if (ownerLocator.onMarketOpened(session, code, market, epoch, ownerName, nowNs))
+        final boolean isOwnerChange = ownerLocator.onMarketOpened(session, code, market, epoch, ownerName, nowNs);
+        final boolean isFromOwner = RefusalCode.NONE == code && market.ownerLocation().isAt(session);
+        if (isOwnerChange)
         {
             restrictTo(session);
-            if (context.endsAfterLoss && market.hasDurableAfter(lastSequence))
-            {
-                end.terminate(BelayException.Code.NODE_LOST,
-                    "the owner of market '" + market.name() + "' may lack acknowledged appends" + RECONNECT);
-            }
-            else if (null != autoResender)
-            {
-                autoResender.restart(market, nowNs);
-                outcomeDispatcher.explicitRetries().restart(market, nowNs);
-            }
         }
 
-        // Continuing after a sequence that only another node has would leave a gap, so such a client believes only a live owner.
-        if (!context.endsAfterLoss || (RefusalCode.NONE == code && 0 != incarnation && market.ownerLocation().isAt(session)))
+        // Each response counts, because an owner that is not live yet may still replace the end of its log.
+        if (context.endsAfterLoss && isFromOwner && market.hasDurableAfter(lastSequence))
+        {
+            end.terminate(BelayException.Code.NODE_LOST,
+                "the owner of market '" + market.name() + "' may lack acknowledged appends" + RECONNECT);
+        }
+        else if (isOwnerChange && null != autoResender)
+        {
+            autoResender.restart(market, nowNs);
+            outcomeDispatcher.explicitRetries().restart(market, nowNs);
+        }
+
+        // Continuing after a sequence that only another node has would leave a gap, so such a client believes only the owner.
+        if (!context.endsAfterLoss || isFromOwner)
         {
             highestUsedSequence = Math.max(highestUsedSequence, lastSequence);
             if (context.endsAfterLoss && lastSequence >= inFlight.nextSequence())

@@ -215,6 +215,81 @@ class ChangeOfOwnerTest
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {4, 5})
+    void shouldEndOnlyIfTheNewOwnerLacksTheLastAppendOfAnEarlierProcess(final long lastSequence)
+    {
+        rig.context.endAfterLoss(true).resendBufferLength(64 * 1024);
+        alpha.lastSequence = 5;
+        alpha.answersAtOnce = true;
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.answersAtOnce = false;
+        beta.lastSequence = lastSequence;
+
+        handOverTo(beta);
+        assertEquals(6, rig.append(market, 8));
+        rig.pollFor(50);
+
+        assertEquals(5 == lastSequence, rig.client.isUsable());
+        assertEquals(5 == lastSequence ? List.of(6L) : List.of(), sequences(beta));
+    }
+
+    @Test
+    void shouldNotEndIfTheNewOwnerLacksOnlyAnAppendThatCanBeResent()
+    {
+        rig.context.endAfterLoss(true).resendBufferLength(64 * 1024);
+        final Market market = rig.connect().market();
+        final FakeNode beta = rig.addNode("beta");
+        beta.answersAtOnce = false;
+        rig.append(market, 8);
+        alpha.lastSequence = 1;
+        rig.pollFor(200); // The owner answers probes with the append that it has not committed.
+
+        handOverTo(beta);
+        alpha.outcome(FakeNode.REFUSED, FakeNode.NOT_OWNER, 1, market.id());
+        rig.pollFor(50);
+
+        assertTrue(rig.client.isUsable());
+        assertEquals(List.of(1L), sequences(beta));
+    }
+
+    @Test
+    void shouldPreferTheLastSequenceOfAnOwnerThatIsNotLiveYetToThatOfADeposedOne()
+    {
+        rig.context.endAfterLoss(true);
+        alpha.isOwner = false;
+        rig.connect();
+        final FakeNode beta = rig.addNode("beta");
+        final FakeNode deposed = rig.addNode("gamma");
+        handOverTo(beta);
+        beta.incarnation = 0;
+        beta.lastSequence = 5;
+        deposed.isOwner = true;
+        deposed.lastSequence = 3;
+
+        final Market market = rig.market();
+        rig.client.poll();
+        assertEquals("beta", market.ownerName());
+        assertEquals(6, market.nextSequence());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4, 5})
+    void shouldEndOnlyIfTheOwnerHasDroppedAnAppendBeforeItBecameLive(final long lastSequence)
+    {
+        rig.context.endAfterLoss(true);
+        alpha.incarnation = 0;
+        alpha.lastSequence = 5;
+        final Market market = rig.connect().market();
+
+        alpha.lastSequence = lastSequence;
+        alpha.assignIncarnation(market.id(), 9);
+        rig.client.poll();
+
+        assertEquals(5 == lastSequence, rig.client.isUsable());
+    }
+
     @Test
     void shouldWaitWhileNoNodeOwnsTheMarket()
     {
