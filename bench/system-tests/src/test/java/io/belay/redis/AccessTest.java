@@ -256,7 +256,8 @@ class AccessTest
         Stream.of("GET a", "GET fx", "GET rates", "GET FX:1", "TTL a", "EXPIRE a 1", "SET a 2", "MGET fx:1 a", "MSET fx:1 1 a 2",
             "DEL fx:1 a", "EXISTS fx:1 a", "KEYS *", "KEYS fx*", "KEYS rate*", "KEYS [af]x:*", "SCAN 0", "SCAN 0 COUNT match",
             "SCAN 0 MATCH fx:* MATCH *", "DBSIZE", "FLUSHALL", "FLUSHDB", "XADD ticks * data 1", "XPRODUCER ticks", "XLEN ticks",
-            "XRANGE ticks - +", "XINFO STREAM ticks", "XREAD COUNT 1 STREAMS empty ticks 0 0", "WATCH fx:1 a")
+            "XRANGE ticks - +", "XINFO STREAM ticks", "XREAD COUNT 1 STREAMS empty ticks 0 0", "WATCH fx:1 a",
+            "XADD ticks IDMP fx:1 1 * data 1", "DELIFEQ a 1", "SET a 2 IFEQ 1")
             .forEach((command) -> client.expectError(command, "NOPERM"));
         client.pipeline("UNWATCH", "MULTI", "SET fx:1 1", "SET a 2");
         client.expectError("EXEC", "EXECABORT");

@@ -196,9 +196,10 @@ class ProducersTest
     @Tag("slow")
     void shouldKeepPlacesForProducersWhateverNamesAreLeftUnused()
     {
-        connect(gateways.start(GatewayConfigs.ofStreams(gateways.cluster(), TICKS)));
+        connect(gateways.start(GatewayConfigs.ofStreams(gateways.cluster(), TICKS, Gateways.ORDERS)));
         final List<String> names = Stream.generate(() -> client.run("XPRODUCER ticks").text()).limit(32).toList();
         client.expectError("XPRODUCER ticks", "TRYAGAIN", "first frame");
+        assertEquals('$', client.run("XPRODUCER orders").type());
         for (int i = 0; i < 33; i++)
         {
             client.expectError("XADD ticks IDMP refused" + i + " 2 * data other", "ERR", "begins with id 1");

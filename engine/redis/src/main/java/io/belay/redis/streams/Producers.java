@@ -4,6 +4,7 @@ import io.belay.client.BelayClient;
 import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ final class Producers
     private static final int MARKET_COUNT_MAX = 64;
 
     /** A name from {@code XPRODUCER} keeps its place until its first frame, or until its client is closed as idle. */
-    private static final int UNUSED_NAMES_MAX = 32;
+    private static final int UNUSED_NAMES_MAX = 48;
+
+    /** The names of a market without an owner wait until their timeout, and must leave some for other markets. */
+    private static final int MARKET_UNUSED_NAMES_MAX = 32;
 
     private final Supplier<BelayClient.Context> contexts;
     private final GatewayRuntime runtime;
@@ -42,10 +46,11 @@ final class Producers
         ProducerAppender appender = appendersByProducer.get(producer);
         if (null == appender)
         {
-            if (null == data && appenders.stream().filter(ProducerAppender::hasUnusedName).count() >= UNUSED_NAMES_MAX)
+            if (null == data && !hasRoomForName(producer.market()))
             {
-                job.failTemporarily(UNUSED_NAMES_MAX + " names from XPRODUCER are waiting for their first frame at this " +
-                    "gateway, each for up to a minute: ask for a name only when there is a frame to send");
+                job.failTemporarily("too many names from XPRODUCER are waiting for their first frame at this gateway, which " +
+                    "keeps " + MARKET_UNUSED_NAMES_MAX + " in a market and " + UNUSED_NAMES_MAX + " in all, each for up to a " +
+                    "minute: ask for a name only when there is a frame to send");
                 return;
             }
 
@@ -61,6 +66,14 @@ final class Producers
         }
 
         appender.submit(job, producer, id, data);
+    }
+
+    private boolean hasRoomForName(final String market)
+    {
+        final List<String> markets = appendersByProducer.entrySet().stream()
+            .filter((each) -> each.getValue().hasUnusedName()).map((each) -> each.getKey().market()).toList();
+
+        return markets.size() < UNUSED_NAMES_MAX && Collections.frequency(markets, market) < MARKET_UNUSED_NAMES_MAX;
     }
 
     private ProducerAppender takeUnused(final String market)
