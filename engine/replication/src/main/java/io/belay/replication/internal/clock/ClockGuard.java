@@ -23,12 +23,16 @@ public final class ClockGuard implements EpochClock
     static final long SETTLING_NS = TimeUnit.SECONDS.toNanos(2);
     /** A jump that no node contradicts is followed after this time. */
     static final long UNCONFIRMED_NS = TimeUnit.MINUTES.toNanos(1);
+    /** A node that is silent for this long, while others report, has no vote. */
+    static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final EpochClock wallClock;
     private final NanoClock nanoClock;
     private final boolean hasPeers;
     /** The wall clock of each other node, minus this node's monotonic clock. */
     private final Long2LongHashMap peerOffsetsMs = new Long2LongHashMap(Long.MIN_VALUE);
+    private final Long2LongHashMap reportedNsByPeer = new Long2LongHashMap(Long.MIN_VALUE);
+    private long lastReportNs;
     private Listener listener;
     /** The last time that was trusted, and the monotonic clock at that time. */
     private long trustedMs;
@@ -128,16 +132,22 @@ public final class ClockGuard implements EpochClock
         }
     }
 
-    /** Returns whether this node and at least one other agree, and are a majority of the nodes that have reported. */
+    /** Returns whether this node and at least one other agree, and are a majority of the nodes that report. */
     private boolean isConfirmed(final long wallMs, final long nowNs)
     {
         int agreeingCount = 0;
-        for (final Long2LongHashMap.ValueIterator i = peerOffsetsMs.values().iterator(); i.hasNext();)
+        int votingCount = 0;
+        for (final Long2LongHashMap.KeyIterator i = peerOffsetsMs.keySet().iterator(); i.hasNext();)
         {
-            agreeingCount += wallMs - (i.nextValue() + TimeUnit.NANOSECONDS.toMillis(nowNs)) <= JUMP_MS_MAX ? 1 : 0;
+            final long nodeId = i.nextValue();
+            if (lastReportNs - reportedNsByPeer.get(nodeId) < SILENCE_NS)
+            {
+                votingCount++;
+                agreeingCount += wallMs - peerOffsetsMs.get(nodeId) - TimeUnit.NANOSECONDS.toMillis(nowNs) <= JUMP_MS_MAX ? 1 : 0;
+            }
         }
 
-        return agreeingCount > 0 && 2 * agreeingCount >= peerOffsetsMs.size();
+        return agreeingCount > 0 && 2 * agreeingCount >= votingCount;
     }
 
     private void follow(final long wallMs, final long nowNs, final String cause)
@@ -176,6 +186,8 @@ public final class ClockGuard implements EpochClock
         awaitsFirstReport = false;
         isContradicted |= isWallClockWrong() && aheadMs > JUMP_MS_MAX;
         peerOffsetsMs.put(nodeId, peerMs - TimeUnit.NANOSECONDS.toMillis(nowNs));
+        reportedNsByPeer.put(nodeId, nowNs);
+        lastReportNs = nowNs;
     }
 
     /** Notes that a node is reachable whose version does not report its clock. */

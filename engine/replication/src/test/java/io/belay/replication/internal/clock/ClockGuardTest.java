@@ -140,6 +140,29 @@ class ClockGuardTest implements ClockGuard.Listener
     }
 
     @Test
+    void shouldNotBeOutvotedByNodesThatHaveStopped()
+    {
+        run(1, 0, 0, 0);
+        errorMs = HOUR_MS;
+        run(30, 0);
+        assertEquals(trueMs, guard.time());
+
+        run(1, HOUR_MS);
+        assertEquals(trueMs + HOUR_MS, guard.time());
+    }
+
+    @Test
+    void shouldNotBeConfirmedByAWrongNodeThatHasStopped()
+    {
+        run(1, 0, HOUR_MS);
+        run(30, 0);
+        errorMs = HOUR_MS;
+        run(5, 0);
+
+        assertEquals(trueMs, guard.time());
+    }
+
+    @Test
     void shouldFollowSmallJumpsAndJumpsBackAndNotMistakeAPauseForAJump()
     {
         run(1, 0);
