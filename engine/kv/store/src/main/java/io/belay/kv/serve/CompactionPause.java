@@ -19,7 +19,9 @@ final class CompactionPause
     /** The last present before the jump, or 0 if compaction is not paused. */
     private long presentBefore;
     private long pausedNs;
+    /** The last jump that has begun or prolonged the pause, and the present after it. */
     private long jumpedNs;
+    private long presentAfter;
 
     CompactionPause(final Compactor compactor, final long historyNs)
     {
@@ -31,13 +33,17 @@ final class CompactionPause
     boolean observe(final long present, final long nowNs)
     {
         final boolean hasJumped = 0 != lastPresent && present - lastPresent - span(nowNs - lastNs) > TtlClockEstimate.FAR;
+        // A shard that follows a faster one is raised again and again. Jumps that only make up for lost time must not add up.
+        final boolean prolongs = hasJumped &&
+            (0 == presentBefore || present - presentAfter - span(nowNs - jumpedNs) > TtlClockEstimate.FAR);
         if (hasJumped && 0 == presentBefore)
         {
             presentBefore = lastPresent;
             pausedNs = lastNs;
         }
 
-        jumpedNs = hasJumped ? nowNs : jumpedNs;
+        jumpedNs = prolongs ? nowNs : jumpedNs;
+        presentAfter = prolongs ? present : presentAfter;
         lastPresent = present;
         lastNs = nowNs;
         if (0 != presentBefore && nowNs - jumpedNs >= historyNs && !wouldEndPinEarly())

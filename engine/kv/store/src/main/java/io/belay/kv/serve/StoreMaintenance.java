@@ -192,7 +192,7 @@ public final class StoreMaintenance
         {
             raises.onTimeFrame();
         }
-        else if (ResultCode.FUTURE == result.code() && time.isLive() && config.markets().size() > 1)
+        else if (ResultCode.FUTURE == result.code() && time.isLive() && state.isUpgraded() && config.markets().size() > 1)
         {
             requestRaise();
         }
@@ -317,6 +317,11 @@ public final class StoreMaintenance
     /** Returns whether the TTL clock should be paused, advanced while it is paused, or resumed. */
     private boolean isTimeDue()
     {
+        if (mustPauseClock() && !store.ttlClock().isPaused())
+        {
+            return nowNs - timeSentNs >= EXPIRY_INTERVAL_NS;
+        }
+
         if (!state.isUpgraded() || nowNs - timeSentNs < PAUSED_INTERVAL_NS)
         {
             return false;
@@ -325,6 +330,12 @@ public final class StoreMaintenance
         final long ahead = time.aheadSpan();
 
         return store.ttlClock().isPaused() ? ahead <= 0 || store.expiryIndex().hasTtl() : ahead > 2 * TtlClock.AHEAD_MAX;
+    }
+
+    /** The owner may follow the wall clock at any frame, and format 4 misses a jump that the frame's sender shares. */
+    private boolean mustPauseClock()
+    {
+        return isOwner && time.isJumpIgnored() && state.isUpgraded() && !state.hasStrictTtls() && store.expiryIndex().hasTtl();
     }
 
     private boolean isRaiseDue()
@@ -361,7 +372,8 @@ public final class StoreMaintenance
         }
 
         // The owner may yet follow the wall clock. If a compaction were the first frame after that, keys would expire early.
-        final boolean mayJump = time.isWallClockAhead() && !state.hasStrictTtls() && store.expiryIndex().hasTtl();
+        final boolean mayJump = time.isWallClockAhead() && !state.hasStrictTtls() && store.expiryIndex().hasTtl() &&
+            !store.ttlClock().isPaused();
         // The log is opened in advance, so that the first read barrier does not have to wait for that.
         if (!isOwner || !log.open() || compactionPause.isPaused() || mayJump)
         {
@@ -450,6 +462,11 @@ public final class StoreMaintenance
     {
         timeSentNs = nowNs;
         time.encode(timeEncoder.wrapAndApplyHeader(frame, 0, header).session(session).ticket(sent + 1));
+        if (mustPauseClock())
+        {
+            timeEncoder.wallClock(time.pausingWallClock());
+        }
+
         send(timeEncoder.limit());
     }
 

@@ -45,6 +45,8 @@ final class TtlClockEstimate
     private long basisNs;
     /** Whether the last frame was observed when it was committed, so that its age is known. */
     private boolean isBasisTimed;
+    /** Whether the last frame was far behind the wall clock when it was observed. */
+    private boolean isBasisBehind;
     private long seenEpoch;
     private long seenSetAt;
     /** The lowest start of the TTLs that have begun since the last observation. */
@@ -85,6 +87,7 @@ final class TtlClockEstimate
         {
             onFrames();
             isBasisTimed = true;
+            isBasisBehind = wallClock() - Math.max(state.ownClock(), value() + ttlClock.offset()) > FAR;
         }
 
         basisNs = basis == state.clock() ? basisNs : nowNs;
@@ -164,6 +167,18 @@ final class TtlClockEstimate
         return isBasisTimed && wallClock() - measuredTimestamp() > FAR;
     }
 
+    /** Returns whether a frame has shown that the owner does not follow a jump of the wall clock. */
+    boolean isJumpIgnored()
+    {
+        return isBasisBehind && isWallClockAhead();
+    }
+
+    /** Returns a wall-clock time, without an ignored jump, that is just early enough for a KvTime to pause the TTL clock. */
+    long pausingWallClock()
+    {
+        return measuredTimestamp() - 2 * TtlClock.AHEAD_MAX;
+    }
+
     /** Returns about the timestamp that the owner would give a frame now. */
     long nextFrameTimestamp()
     {
@@ -218,7 +233,9 @@ final class TtlClockEstimate
     /** Returns whether a frame that the owner's replica appends now would expire a key. */
     boolean isExpiryDue()
     {
-        return hasExpiryUpTo(Math.max(ttlClock.now(), ttlClock.isPaused() ? value() : wallClock() - ttlClock.offset() - 1));
+        final boolean isEstimated = ttlClock.isPaused() || isJumpIgnored();
+
+        return hasExpiryUpTo(Math.max(ttlClock.now(), isEstimated ? value() : wallClock() - ttlClock.offset() - 1));
     }
 
     /** Returns whether a key was due to expire at least the given span ago. This does not depend on the wall clock. */
