@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 import io.belay.fixture.Cluster;
@@ -41,6 +42,17 @@ final class SystemCallFaults
     void shiftClock(final Service service, final Duration offset) throws IOException
     {
         controlOf(service).clockOffsetNs(offset.toNanos());
+    }
+
+    /** Starts the services of a machine whose clock is wrong from the beginning. */
+    void startWithShiftedClock(final List<Service> machine, final Duration offset) throws IOException
+    {
+        machine.forEach((service) -> controls.get(service).clockOffsetNs(offset.toNanos()));
+        machine.forEach(Service::start);
+        for (final Service service : machine)
+        {
+            controlOf(service);
+        }
     }
 
     /** The dynamic linker ignores a library that it cannot load, for example from a file system mounted with noexec. */
