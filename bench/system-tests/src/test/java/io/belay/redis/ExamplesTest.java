@@ -124,7 +124,7 @@ class ExamplesTest
             .group(1).replace("Redis()", "Redis('" + Programs.host(gateway) + "', " + startProxy("\\*2\r\n:5\r\n") + ")");
 
         Programs.run(directory, List.of(Programs.PYTHON, "-"), recipes + """
-            assert acquire("lock", b"mine", 100_000) and acquire("lock", b"mine", 100_000)
+            assert acquire("lock", b"mine", 100_000) and acquire("lock", "mine", 100_000)
             assert not acquire("lock", b"other", 100_000) and not extend("lock", b"other", 100_000)
             assert extend("lock", b"mine", 900_000) and r.pttl("lock") > 500_000
             release("lock", b"mine")
