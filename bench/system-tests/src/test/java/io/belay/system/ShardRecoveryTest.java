@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A sharded store whose markets {@code belay rebuild} has ended at different points. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -115,14 +116,22 @@ class ShardRecoveryTest
 
     private CommandRun restore(final List<String> ends)
     {
-        final List<Object> args = new ArrayList<>(List.of("rebuild", cluster.directoryOf(ALPHA), "--from", cold,
-            "--config", cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
+        final List<Object> args = new ArrayList<>(List.of("rebuild", cluster.directoryOf(ALPHA), "--from", cold));
         ends.forEach((end) -> args.addAll(List.of("--to", end)));
+        final CommandRun unconfigured = belay(Stream.concat(args.stream(), Stream.of("--dry-run")).toArray());
+        args.addAll(List.of("--config", cluster.file(ALPHA), "--accept-loss", "--node-id=1"));
         final CommandRun run = belay(args.toArray());
         expect(0, "", run);
+        assertEquals(linesAboutTheStore(run), linesAboutTheStore(unconfigured), "without the configuration");
         cluster.startAll();
 
         return run;
+    }
+
+    private static List<String> linesAboutTheStore(final CommandRun run)
+    {
+        return (run.out() + run.err()).lines().filter((line) -> line.startsWith("omitted ") || line.contains("is inconsistent"))
+            .sorted().toList();
     }
 
     private static String report(final BelayStore store, final boolean repairs, final boolean isJson, final int status)

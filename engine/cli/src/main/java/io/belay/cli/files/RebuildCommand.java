@@ -63,8 +63,8 @@ import picocli.CommandLine.Spec;
             "disaster recovery, when both replicas are lost. Every market in the cold tier or in belay.markets must be either " +
             "rebuilt or explicitly left out. If the rebuild is interrupted, run it again to resume.",
         "",
-        "The markets of a key-value store in belay.kv.NAME.markets end at the newest point at which every transaction and move " +
-            "is whole or absent, unless --to gives one of them a txid.",
+        "The markets of a key-value store end at the newest point at which every transaction and move is whole or absent, " +
+            "unless --to gives one of them a txid. They are those in belay.kv.NAME.markets, or else those that the logs name.",
         "",
         "By default the result is only for reading, with 'belay verify', 'diff' and 'replay'. With --accept-loss or " +
             "--rehearsal, a node that starts on it accepts appends at W=1. Its standby then catches up from an empty directory."},
@@ -291,6 +291,11 @@ public final class RebuildCommand implements Callable<Integer>
             markets, excluded, configured, (market) -> valueFor(goals, market), (market) -> valueFor(choices, market)),
             acceptsLoss || !stores.isEmpty());
         checkOptions(plan);
+        if (stores.isEmpty() && plan.markets().size() > 1 && plan.refused().isEmpty())
+        {
+            stores = StorePoint.findStores(plan, report::unknownStores);
+        }
+
         final List<StorePoint> points =
             StorePoint.applyTo(plan, stores, (market) -> RebuildGoal.ALL != valueFor(goals, market).txid());
         report.plan(plan, configured, acceptsLoss);
@@ -304,11 +309,6 @@ public final class RebuildCommand implements Callable<Integer>
 
         checkComplete(plan);
         points.forEach(report::store);
-        if (configured.isEmpty() && stores.isEmpty() && acceptsLoss && plan.markets().size() > 1)
-        {
-            report.unknownStores();
-        }
-
         checkAnnouncedFiles(store, plan.markets().get(settings.text(FilesKeys.MARKET, "")));
         if (acceptsLoss && !isRehearsal)
         {

@@ -178,6 +178,7 @@ final class RebuildReport
             warn("WARNING " + store + " is inconsistent at these txids: " + point.stops().entrySet().stream()
                 .map((stop) -> "market '" + stop.getKey() + "' has " + describe(stop.getValue())).collect(joining("; ")) +
                 ". The newest consistent point before them is " + point.plannedTxids().keySet().stream()
+                .filter((market) -> 0 != point.plannedTxids().get(market))
                 .map((market) -> "--to " + market + "=txid:" + point.txidOf(market)).collect(joining(" ")));
         }
 
@@ -213,10 +214,10 @@ final class RebuildReport
         return stop.subject() + " at txid " + stop.txid() + " whose part in market '" + stop.other() + "' is missing";
     }
 
-    void unknownStores()
+    void unknownStores(final List<String> markets)
     {
-        warn("if several of these markets belong to one key-value store, pass the configuration: without " +
-            "belay.kv.NAME.markets they do not end at a consistent point");
+        warnAboutMarkets("WARNING the backup does not show which sharded store, if any, has ", markets,
+            ". To end such a store at a consistent point, pass the configuration with belay.kv.NAME.markets");
     }
 
     void missingFiles(final List<Announcement> files)

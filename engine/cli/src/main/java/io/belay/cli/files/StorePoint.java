@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.belay.files.cold.MarketPlan;
@@ -17,6 +18,7 @@ import io.belay.files.cold.RebuildPlan;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.kv.backup.ShardLog;
 import io.belay.kv.backup.StoreCut;
+import io.belay.kv.backup.StoreFinder;
 
 /** The newest point within a rebuild's plan at which the markets of a key-value store are consistent with each other. */
 final class StorePoint
@@ -41,6 +43,33 @@ final class StorePoint
         this.store = store;
         this.markets = markets;
         this.plan = plan;
+    }
+
+    /**
+     * Finds the sharded stores among the planned markets.
+     *
+     * @param onUnknown receives the markets that cannot be read, or whose store cannot be told.
+     */
+    static Map<String, List<String>> findStores(final RebuildPlan plan, final Consumer<List<String>> onUnknown) throws IOException
+    {
+        final StoreFinder finder = new StoreFinder();
+        final List<String> unknown = new ArrayList<>();
+        for (final PlannedMarket market : plan.markets().values())
+        {
+            try
+            {
+                finder.add(market.name(), logOf(market.plan().startingBy(market.plan().last().hlc() - StoreCut.OVERLAP), 1));
+            }
+            catch (final CorruptObjectException | NoSuchFileException ex)
+            {
+                unknown.add(market.name()); // The rebuild may not need that object.
+            }
+        }
+
+        unknown.addAll(finder.unassigned());
+        onUnknown.accept(unknown);
+
+        return finder.stores();
     }
 
     /**
@@ -134,7 +163,7 @@ final class StorePoint
 
         for (final PlannedMarket market : planned())
         {
-            logs.put(market.name(), logOf(market.plan()));
+            logs.put(market.name(), logOf(market.plan(), markets.size()));
         }
 
         addEmptyLogs();
@@ -179,7 +208,7 @@ final class StorePoint
     {
         for (final PlannedMarket market : planned())
         {
-            logs.put(market.name(), logOf(market.plan().startingBy(latestStart)));
+            logs.put(market.name(), logOf(market.plan().startingBy(latestStart), markets.size()));
         }
 
         addEmptyLogs();
@@ -187,10 +216,9 @@ final class StorePoint
         return starts();
     }
 
-    private ShardLog logOf(final MarketPlan tail) throws IOException
+    private static ShardLog logOf(final MarketPlan tail, final int marketCount) throws IOException
     {
         final long lastPosition = tail.last().position();
-        final int marketCount = markets.size();
 
         return new ShardLog(tail.positionBefore(), tail.txidBefore(), tail.hlcBefore(), tail::openState,
             (from) -> tail.openEntries(from, lastPosition, marketCount));

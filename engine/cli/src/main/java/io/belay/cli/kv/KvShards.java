@@ -4,13 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.InconsistentStores;
+import io.belay.kv.BelayStore;
+import io.belay.kv.CopyStatus;
 import io.belay.kv.PartitionRule;
 import io.belay.kv.ShardMap;
 import io.belay.kv.ShardRange;
@@ -59,6 +64,16 @@ final class KvShards extends KvShardAction
         return repairs;
     }
 
+    /** A rebuild without the configuration names a store after its first market. */
+    private Optional<String> problemOfRebuild(final BelayStore store, final Path directory)
+    {
+        final Stream<String> markets = store.status().values().stream().filter(Objects::nonNull).map(CopyStatus::market);
+
+        return Stream.concat(Stream.of(storeName()), markets)
+            .filter((each) -> Files.exists(InconsistentStores.file(directory, each))).findFirst()
+            .map((each) -> InconsistentStores.problem(directory, each));
+    }
+
     @Override
     Action prepare()
     {
@@ -69,9 +84,8 @@ final class KvShards extends KvShardAction
                 throw new ParameterException(spec.commandLine(), "--check and --repair cover the whole store, so omit KEY");
             }
 
-            return (store) -> ShardCheckReport.run(store, repairs, isJson(), spec.commandLine().getOut(), nodeDirectory()
-                .filter((directory) -> Files.exists(InconsistentStores.file(directory, storeName())))
-                .map((directory) -> InconsistentStores.problem(directory, storeName())).orElse(""));
+            return (store) -> ShardCheckReport.run(store, repairs, isJson(), spec.commandLine().getOut(),
+                nodeDirectory().flatMap((directory) -> problemOfRebuild(store, directory)).orElse(""));
         }
 
         final byte[] key = null == name ? null : key(name);

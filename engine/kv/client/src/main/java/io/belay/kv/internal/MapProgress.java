@@ -1,11 +1,14 @@
 package io.belay.kv.internal;
 
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.Records;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The part of an encoded shard map that says which transfer is running. A rebuild reads it from a log, without a client.
@@ -29,6 +32,31 @@ public record MapProgress(long version, boolean isChanging, long transfer, Strin
         catch (final IOException ex)
         {
             return null;
+        }
+    }
+
+    /** Returns the markets that hold ranges or take part in the first pending move. Malformed bytes name none. */
+    public static Set<String> marketsOf(final byte[] shardMap)
+    {
+        try
+        {
+            final DataInput in = new DataInputStream(new ByteArrayInputStream(shardMap));
+            final MapProgress progress = read(in);
+            if (progress.isChanging)
+            {
+                in.readInt(); // The attempts.
+                in.readLong(); // The copied keys.
+            }
+
+            final Set<String> markets = new TreeSet<>(RangeMap.read(in, Records::readShard).values());
+            markets.addAll(List.of(progress.source, progress.destination));
+            markets.remove("");
+
+            return markets;
+        }
+        catch (final IOException ex)
+        {
+            return Set.of();
         }
     }
 

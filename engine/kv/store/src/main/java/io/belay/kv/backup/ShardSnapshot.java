@@ -19,6 +19,7 @@ import java.nio.ByteOrder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** What the snapshot before a shard's entries records about transactions and moves. */
 final class ShardSnapshot
@@ -31,6 +32,7 @@ final class ShardSnapshot
     long clock;
     RangeTable table = RangeTable.ORIGINAL;
     MapProgress map = MapProgress.NONE;
+    Set<String> mapMarkets = Set.of();
 
     /** A transaction that the shard has committed as its primary. */
     record Decision(long timestamp, List<String> secondaries)
@@ -80,6 +82,7 @@ final class ShardSnapshot
         else if (Table.ROUTING == entryTable && ShardRouting.MAP_KEY == key.getByte(0))
         {
             map = MapProgress.decode(Keys.copy(value));
+            mapMarkets = MapProgress.marketsOf(Keys.copy(value));
         }
     }
 
