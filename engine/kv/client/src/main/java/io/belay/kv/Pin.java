@@ -93,10 +93,7 @@ public final class Pin implements AutoCloseable
                 "because the store has " + StoreFormat.PINS_MAX + " pins already: close some, or wait until they expire"));
         }
 
-        if (!answer.isDone())
-        {
-            throw connection.toException(answer);
-        }
+        connection.requireDone(answer);
     }
 
     private long renewalIntervalNs()

@@ -262,11 +262,7 @@ public final class RangeMover
             throw new SupersededException();
         }
 
-        if (!answer.isDone())
-        {
-            throw connection.toException(answer);
-        }
-
+        connection.requireDone(answer);
         map = next;
         changedNs = connection.nanoTime();
     }
