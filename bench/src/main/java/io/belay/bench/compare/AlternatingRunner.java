@@ -119,6 +119,26 @@ public record AlternatingRunner(long warmupNs, long settleNs, long durationNs, l
         }
     }
 
+    /** Like {@link #take}, for builds whose processes run only during their own turns. Each side resumes and suspends them. */
+    public void takeSuspended(
+        final PartRecorder notes, final int rounds, final int slices, final List<Side> sides, final List<RunProcesses> builds)
+        throws RunException, IOException, InterruptedException
+    {
+        settle(notes, () ->
+        {
+            builds.forEach(RunProcesses::pause);
+            round(notes, 0, slices, sides);
+            builds.forEach(RunProcesses::resume); // The JIT compilers finish their work between the rounds.
+
+            return durationNs * sides.size();
+        });
+        builds.forEach(RunProcesses::pause);
+        for (int round = 1; round <= rounds; round++)
+        {
+            round(notes, round, slices, sides);
+        }
+    }
+
     public void settle(final PartRecorder notes, final List<Side> sides) throws RunException, IOException, InterruptedException
     {
         settle(notes, () ->

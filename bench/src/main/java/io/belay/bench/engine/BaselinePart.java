@@ -13,7 +13,6 @@ import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadProcessHandle;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
-import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.EngineGoals;
 import io.belay.bench.result.Goal;
 import io.belay.bench.result.Goals;
@@ -110,20 +109,7 @@ record BaselinePart(SharedSystem shared, AlternatingRunner turns, BelaySettings 
             latency(EngineGoals.BASELINE_LATENCY_OTHER, other), latency(EngineGoals.BASELINE_LATENCY, own),
             rate(EngineGoals.BASELINE_RATE_OTHER, other), rate(EngineGoals.BASELINE_RATE, own));
         notes.found().describe(NAME, settings.describe(), turns.warmUp());
-        final List<RunProcesses> both = List.of(other.cluster.processes(), own.cluster.processes());
-        turns.settle(notes, () ->
-        {
-            both.forEach(RunProcesses::pause);
-            AlternatingRunner.round(notes, 0, TURNS, sides);
-            both.forEach(RunProcesses::resume); // The JIT compilers finish their work between the rounds.
-
-            return turns.durationNs() * sides.size();
-        });
-        both.forEach(RunProcesses::pause);
-        for (int round = 1; round <= rounds; round++)
-        {
-            AlternatingRunner.round(notes, round, TURNS, sides);
-        }
+        turns.takeSuspended(notes, rounds, TURNS, sides, List.of(other.cluster.processes(), own.cluster.processes()));
     }
 
     private AlternatingRunner.Side latency(final String figure, final Build build)

@@ -114,19 +114,7 @@ record BaselinePart(AlternatingRunner turns, int keys, Baseline baseline) implem
             builds.forEach((build) -> sides.add(build.side(call, Math.max(1, turns.durationNs() / TURNS))));
         }
 
-        turns.settle(notes, () ->
-        {
-            builds.forEach((build) -> build.site.processes().pause());
-            AlternatingRunner.round(notes, 0, TURNS, sides);
-            builds.forEach((build) -> build.site.processes().resume()); // The JIT compilers finish their work meanwhile.
-
-            return turns.durationNs() * sides.size();
-        });
-        builds.forEach((build) -> build.site.processes().pause());
-        for (int round = 1; round <= rounds; round++)
-        {
-            AlternatingRunner.round(notes, round, TURNS, sides);
-        }
+        turns.takeSuspended(notes, rounds, TURNS, sides, builds.stream().map((build) -> build.site.processes()).toList());
     }
 
     @Override
