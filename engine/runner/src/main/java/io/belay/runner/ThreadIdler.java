@@ -20,9 +20,7 @@ final class ThreadIdler implements AutoCloseable
     private static final long END_TIMEOUT_MS = 20_000;
     /** Longer than a batch of commands takes from its gateway to its replies, with a fast disk. */
     private static final long YIELD_NS = 2_000_000;
-    /** Under a quota, the CPU time of a waiting thread would get all threads of the process throttled. */
-    private static final boolean MAY_YIELD =
-        Runtime.getRuntime().availableProcessors() > 1 && CpuQuota.ofThisProcess().cores().isEmpty();
+    private static final boolean MAY_YIELD = CpuQuota.mayYieldWhenIdle();
 
     private final IdleStrategy configured;
     /** Null if the thread never yields instead of sleeping. */

@@ -35,6 +35,15 @@ public record CpuQuota(String process, FileSearch files)
         return new CpuQuota("/proc/self", CpuQuota::find);
     }
 
+    /**
+     * Returns whether an idle thread of this process may yield instead of sleeping. Under a quota, its CPU time would get all
+     * threads of the process throttled.
+     */
+    public static boolean mayYieldWhenIdle()
+    {
+        return Runtime.getRuntime().availableProcessors() > 1 && ofThisProcess().cores().isEmpty();
+    }
+
     static Optional<String> find(final String file, final String regex)
     {
         try

@@ -1,9 +1,11 @@
 package io.belay.kv.serve;
 
+import io.belay.support.internal.CpuQuota;
 import io.belay.support.thread.Daemons;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wake.YieldAfterWork;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +29,11 @@ import java.util.function.Supplier;
  */
 final class ReplicaThread implements AutoCloseable
 {
+    /** Longer than a command takes from its client to the replica, with a fast disk. */
+    private static final long YIELD_NS = 1_000_000;
+    private static final boolean MAY_YIELD = CpuQuota.mayYieldWhenIdle();
+
+    private final YieldAfterWork yieldAfterWork = new YieldAfterWork(System::nanoTime, Thread::yield, YIELD_NS);
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final List<Member> members = new ArrayList<>();
     private final Thread thread;
@@ -36,6 +43,8 @@ final class ReplicaThread implements AutoCloseable
     /** The sleeper on which the thread waits, or null while it has no members. */
     private volatile SharedSleeper currentSleeper;
     private volatile boolean isStopRequested;
+    /** The commands that were applied since the thread last ran out of work. */
+    private int commandCount;
 
     /** One duty cycle of a replica. */
     @FunctionalInterface
@@ -115,6 +124,12 @@ final class ReplicaThread implements AutoCloseable
     boolean isShared()
     {
         return members.size() > 1;
+    }
+
+    /** Records that a command was applied. Only a duty cycle may call this. */
+    void onCommand()
+    {
+        commandCount++;
     }
 
     /** Runs a short task on this thread, waits for it, and returns its result or throws its exception. */
@@ -239,7 +254,7 @@ final class ReplicaThread implements AutoCloseable
     private void idle(final long sleepNs)
     {
         final SharedSleeper sleeper = currentSleeper;
-        if (null != sleeper && ReplicaCycle.BUSY == sleepNs)
+        if (null != sleeper && staysAwake(ReplicaCycle.BUSY == sleepNs))
         {
             sleeper.idle.idle(1);
         }
@@ -251,6 +266,18 @@ final class ReplicaThread implements AutoCloseable
         {
             LockSupport.park(this);
         }
+    }
+
+    /**
+     * After a single command or read, yields for a moment instead of sleeping, because being woken would delay the client's next
+     * one. Clients that send many commands at once gain more from the CPU time.
+     */
+    private boolean staysAwake(final boolean isBusy)
+    {
+        final boolean mayYield = MAY_YIELD && (isBusy || commandCount <= 1);
+        commandCount = isBusy ? commandCount : 0;
+
+        return mayYield ? yieldAfterWork.afterDutyCycle(isBusy ? 1 : 0) > 0 : isBusy;
     }
 
     /** Ends the thread. No replica may use it any more. */

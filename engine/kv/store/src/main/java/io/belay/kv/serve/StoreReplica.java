@@ -7,6 +7,7 @@ import io.belay.fanout.BelayReader;
 import io.belay.fanout.NodeFollower;
 import io.belay.fanout.ReadPosition;
 import io.belay.kv.lmdb.LmdbStore;
+import io.belay.kv.state.CommandResult;
 import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreStreams;
@@ -287,6 +288,12 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     public void wakeClients()
     {
         sleeper.ring();
+    }
+
+    @Override
+    public void onResult(final CommandResult result)
+    {
+        thread.onCommand();
     }
 
     @Override
