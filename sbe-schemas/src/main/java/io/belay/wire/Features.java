@@ -34,6 +34,9 @@ public final class Features
     /** ClockReport, between nodes. */
     public static final long CLOCK_REPORT = 1L << 9;
 
+    /** FollowerStatus, FollowerResponse and FollowerEntries. A node announces it only if it has a market with followers. */
+    public static final long FOLLOWERS = 1L << 10;
+
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
     /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */
