@@ -91,7 +91,7 @@ public final class EpochAllocator
     }
 
     /** Returns whether the step between two consecutive epochs of a history is that of a forced promotion. */
-    static boolean isForcedStep(final long previous, final long epoch)
+    public static boolean isForcedStep(final long previous, final long epoch)
     {
         return Epoch.counter(epoch) - Epoch.counter(previous) >= FORCED_SKIP_MIN;
     }

@@ -51,7 +51,8 @@ final class PackageCycles
         belongIn("io.belay.journal.snapshot", "io.belay.journal", "FileSnapshotStore", "SnapshotFiles"),
         belongIn(
             "io.belay.node.config", "io.belay.node", "ConfigException", "CoordinatorConfig", "NodeConfig", "NodeFailure",
-            "NodeRefusedException", "NodeScheduling", "MachineKeys", "ServiceKeys", "SettingForm", "Settings"),
+            "NodeRefusedException", "NodeScheduling", "FollowerKeys", "MachineKeys", "ServiceKeys", "SettingForm",
+            "Settings"),
         belongIn("io.belay.node.runtime", "io.belay.node", "Node", "NodeCoordinator"),
         belongIn(
             "io.belay.node.status", "io.belay.node", "MarketBackup", "MarketField", "MarketTable", "MayGoAlone",

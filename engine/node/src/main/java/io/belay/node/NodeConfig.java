@@ -185,8 +185,11 @@ public record NodeConfig(
     public static final String DEGRADE_AFTER = "degrade.after";
     public static final String FAILOVER_AFTER = "failover.after";
     public static final String REPLACE_AFTER = "replace.after";
+    public static final String FOLLOWERS = "followers";
+    public static final String W_MIN = "w.min";
     public static final List<String> MARKET_KEYS =
-        List.of("owner", "standby", "w", STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER, "snapshots");
+        List.of("owner", "standby", "w", STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER, "snapshots", FOLLOWERS,
+            W_MIN);
     private static final long MS = 1_000_000L;
     private static final long HOUR_NS = 3_600_000L * MS;
     private static final long REPLACE_NS_MAX = 1_000 * HOUR_NS;
@@ -264,9 +267,23 @@ public record NodeConfig(
      * @param id       the id of the node, from 1 to 65534. It is part of every epoch that the node creates.
      * @param endpoint the host and UDP port on which the node listens for other nodes.
      * @param clients  the host and UDP port on which the node listens for remote clients; empty if it accepts none.
+     * @param site     the name of the node's site, such as a data centre; empty by default.
      */
-    public record NodeAddress(String name, int id, String endpoint, String clients)
+    public record NodeAddress(String name, int id, String endpoint, String clients, String site)
     {
+        /**
+         * Creates the address of a node at the default site.
+         *
+         * @param name     the name of the node.
+         * @param id       the id of the node.
+         * @param endpoint the host and UDP port on which the node listens for other nodes.
+         * @param clients  the host and UDP port on which the node listens for remote clients; empty if it accepts none.
+         */
+        public NodeAddress(final String name, final int id, final String endpoint, final String clients)
+        {
+            this(name, id, endpoint, clients, "");
+        }
+
         /**
          * Creates the address of a node that accepts no remote clients.
          *
@@ -726,7 +743,8 @@ public record NodeConfig(
                 }
             }
 
-            nodes.put(name, new NodeAddress(name, id, endpoint, clientsOf(settings, name)));
+            final String site = settings.text("belay.node." + name + ".site", "");
+            nodes.put(name, new NodeAddress(name, id, endpoint, clientsOf(settings, name), site));
         }
 
         if (nodes.isEmpty())
@@ -825,13 +843,15 @@ public record NodeConfig(
                     "names a standby, but market '" + name + "' has W=1; set it to '" + NO_STANDBY + "', or remove it");
             }
 
-            for (final String suffix : List.of(STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER))
+            for (final String suffix : List.of(STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER, FOLLOWERS))
             {
                 if (settings.isSet(marketKey(name, suffix)))
                 {
                     settings.warn(marketKey(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
                 }
             }
+
+            FollowerKeys.checkWithoutStandby(settings, name);
 
             return new MarketDefinition(name, id, nodes.get(owner).id(), 0, 1);
         }
@@ -848,11 +868,13 @@ public record NodeConfig(
         }
 
         final boolean isArbitrated = StandbyLost.ARBITER == standbyLost(settings, name);
+        final List<Integer> members = FollowerKeys.members(settings, nodes, name, owner, standby);
 
         return new MarketDefinition(
             name, id, nodes.get(owner).id(), nodes.get(standby).id(), 2, degradeAfterNs(settings, name),
             settings.durationNs(key(settings, name, FAILOVER_AFTER), isArbitrated ? "500ms" : "0s", 0, HOUR_NS),
-            settings.durationNs(key(settings, name, REPLACE_AFTER), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX));
+            settings.durationNs(key(settings, name, REPLACE_AFTER), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX),
+            members, FollowerKeys.wMin(settings, name, !members.isEmpty()));
     }
 
     private static StandbyLost standbyLost(final Settings settings, final String name)
@@ -886,13 +908,13 @@ public record NodeConfig(
         }
     }
 
-    private static String marketKey(final String market, final String suffix)
+    static String marketKey(final String market, final String suffix)
     {
         return "belay.market." + market + "." + suffix;
     }
 
     /** Returns the market-specific key if it is set, and otherwise the key that applies to all markets. */
-    private static String key(final Settings settings, final String market, final String suffix)
+    static String key(final Settings settings, final String market, final String suffix)
     {
         final String marketKey = marketKey(market, suffix);
         final String all = "belay.market." + suffix;

@@ -2,10 +2,13 @@ package io.belay.replication;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.internal.access.BackgroundSync;
+import io.belay.replication.internal.follower.FollowerClient;
+import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.replication.replica.AckPublisher;
 import io.belay.replication.replica.ReplicaCore;
@@ -41,6 +44,8 @@ public final class JournalAgent implements Agent
     private final SharedMarketStates sharedStates;
     private final FrameSink sink;
     private boolean isSyncDue;
+    /** Null unless a market has followers. */
+    private FollowerClient followerClient;
 
     /**
      * One inbound WAL stream. The stream's index forms the upper half of its source ids, which makes them unique across streams.
@@ -130,6 +135,19 @@ public final class JournalAgent implements Agent
     public long backgroundSyncCount()
     {
         return core.backgroundSyncCount();
+    }
+
+    /** Takes ownership of the client. Must be called before the agent starts. */
+    void enableFollowing(final FollowerClient client)
+    {
+        followerClient = client;
+        acks.announceFollowers();
+    }
+
+    /** See {@link ReplicaCore#enableFollowing}. */
+    void follow(final long marketId, final FollowerTiming timing, final BooleanSupplier hasRoom, final long firstSubscription)
+    {
+        followerClient.addMarket(marketId, core.enableFollowing(marketId, timing, hasRoom, firstSubscription));
     }
 
     void announceClockReports()
@@ -229,7 +247,7 @@ public final class JournalAgent implements Agent
             core.onBase(base);
         }
 
-        return work;
+        return null == followerClient ? work : work + followerClient.doWork();
     }
 
     /**
@@ -262,6 +280,7 @@ public final class JournalAgent implements Agent
             CloseHelper.close(errorHandler, inbound.stream);
         }
 
+        CloseHelper.close(errorHandler, followerClient);
         CloseHelper.closeAll(errorHandler, outbounds);
     }
 

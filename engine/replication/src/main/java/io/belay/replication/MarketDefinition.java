@@ -5,6 +5,8 @@ import io.belay.journal.MarketHistory;
 import io.belay.sbe.wal.Alone;
 import io.belay.support.api.PublicApi;
 
+import java.util.List;
+
 /**
  * The placement and failover policy of a market. Instances are immutable and thread-safe, and no method blocks.
  * <p>
@@ -22,6 +24,9 @@ import io.belay.support.api.PublicApi;
  *                        nanoseconds; 0 if an operator must promote the standby.
  * @param replaceAfterNs  how long the standby may be unavailable while the market runs degraded before another node replaces it,
  *                        in nanoseconds; 0 if an operator must assign the replacement.
+ * @param memberNodeIds   the configured owner, standby and followers, or an empty list if the market has no followers. Each of
+ *                        these nodes is a follower whenever it is neither the owner nor the standby.
+ * @param wMin            the lowest W at which anything is committed: 1, or 2 if the market must never depend on one disk.
  */
 @PublicApi
 public record MarketDefinition(
@@ -32,10 +37,43 @@ public record MarketDefinition(
     int w,
     long degradeAfterNs,
     long failoverAfterNs,
-    long replaceAfterNs)
+    long replaceAfterNs,
+    List<Integer> memberNodeIds,
+    int wMin)
 {
     /** The node id that stands for no node. */
     public static final int NOBODY = 0;
+
+    /** Copies the list of members. */
+    public MarketDefinition
+    {
+        memberNodeIds = List.copyOf(memberNodeIds);
+    }
+
+    /**
+     * Defines a market without followers.
+     *
+     * @param name            the name of the market.
+     * @param marketId        the id of the market, which is derived from its name.
+     * @param ownerNodeId     the id of the owner.
+     * @param standbyNodeId   the id of the standby, or {@link #NOBODY}.
+     * @param w               the number of replicas that must fsync a frame: 1 or 2.
+     * @param degradeAfterNs  how long the standby may be unavailable before the owner runs degraded; 0 for never.
+     * @param failoverAfterNs how long the owner may be unresponsive before the standby takes over; 0 for never.
+     * @param replaceAfterNs  how long the standby may be unavailable before a spare replaces it; 0 for never.
+     */
+    public MarketDefinition(
+        final String name,
+        final long marketId,
+        final int ownerNodeId,
+        final int standbyNodeId,
+        final int w,
+        final long degradeAfterNs,
+        final long failoverAfterNs,
+        final long replaceAfterNs)
+    {
+        this(name, marketId, ownerNodeId, standbyNodeId, w, degradeAfterNs, failoverAfterNs, replaceAfterNs, List.of(), 1);
+    }
 
     /**
      * Defines a market that stops accepting appends when its standby is lost, and has no automatic failover or standby
@@ -93,7 +131,7 @@ public record MarketDefinition(
 
         return new MarketDefinition(
             name, marketId, chain.ownerNodeId(newest), chain.standbyNodeId(newest), chain.w(newest), degradeAfterNs,
-            failoverAfterNs, replaceAfterNs);
+            failoverAfterNs, replaceAfterNs, memberNodeIds, wMin);
     }
 
     /**
@@ -134,5 +172,25 @@ public record MarketDefinition(
     public Alone alone()
     {
         return !degrades() ? Alone.STANDBY : 0 == failoverAfterNs ? Alone.OWNER : Alone.ARBITER;
+    }
+
+    /**
+     * Returns whether the market has followers.
+     *
+     * @return true if {@link #memberNodeIds} is not empty.
+     */
+    public boolean hasFollowers()
+    {
+        return !memberNodeIds.isEmpty();
+    }
+
+    /**
+     * Returns whether the market's owner or standby may change without an operator.
+     *
+     * @return true if the market degrades or fails over automatically.
+     */
+    public boolean changesAutomatically()
+    {
+        return degrades() || 0 != failoverAfterNs;
     }
 }

@@ -179,6 +179,12 @@ public final class OwnerAgent implements Agent
         nodes.add(nodeId, name);
     }
 
+    /** See {@link Replication#site}. */
+    void site(final int nodeId, final String site)
+    {
+        nodes.setSite(nodeId, site);
+    }
+
     /**
      * Adds a WAL stream to the local journal and one standby, or to the local journal only if the node id is 0. Must be called
      * before markets are added. The agent closes the stream.

@@ -2,6 +2,7 @@ package io.belay.replication;
 
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.EpochChain;
+import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.term.OwnerMarket;
 import io.belay.replication.term.SpareCheck;
@@ -69,9 +70,10 @@ public final class OwnerView
         return newest < 0 ? MarketDefinition.NOBODY : Epoch.nodeId(chain.epoch(newest));
     }
 
+    /** Returns the state of the term. A term below the market's minimum W accepts no appends, and so is {@code REPAIRING}. */
     public OwnerState state()
     {
-        return market.state();
+        return market.reportedState();
     }
 
     public long epoch()
@@ -184,5 +186,23 @@ public final class OwnerView
     public String problem()
     {
         return market.problem();
+    }
+
+    /** Returns the reports of the market's other members, including its standby. The caller must not modify the array. */
+    public FollowerReport[] followerReports()
+    {
+        return market.sharedState().followerReports();
+    }
+
+    /** Returns the standby or the node that is catching up to become it, or 0 if there is none or another node is the owner. */
+    public int partnerNodeId()
+    {
+        return market.sharedState().replicaNodeId();
+    }
+
+    /** Returns the position up to which all entries are committed, or 0 unless this node's term has committed any. */
+    public long committedPosition()
+    {
+        return market.sharedState().watermarks().committedPosition();
     }
 }

@@ -87,7 +87,7 @@ final class PlainStreams
         for (int i = 0; i < streams.size(); i++)
         {
             final PlainStream stream = streams.get(i);
-            final SnapshotHead missing = stream.sharedState.deletedEntriesSummary();
+            final SnapshotHead missing = stream.sharedState.furthestDeletedEntriesSummary();
             if (null != missing && missing != stream.handled)
             {
                 stream.handled = missing; // Each failed catch-up publishes a new summary, so a failure here is retried.

@@ -2,6 +2,7 @@ package io.belay.replication;
 
 import io.belay.journal.EpochChain;
 import io.belay.replication.feed.OwnerLinks;
+import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.replica.ReplicaMarket;
 import io.belay.replication.replica.ReplicaState;
 import io.belay.wire.Epoch;
@@ -109,5 +110,11 @@ public final class ReplicaView
     public long committedTxid()
     {
         return market.committedTxid();
+    }
+
+    /** Returns this node's progress as a follower. The result is thread-safe. */
+    public FollowerProgress followerProgress()
+    {
+        return market.sharedState.followerProgress();
     }
 }

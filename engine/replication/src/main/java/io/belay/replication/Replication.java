@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.Journal;
@@ -13,6 +14,11 @@ import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.journal.internal.PendingRepair;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.follower.FollowerClient;
+import io.belay.replication.internal.follower.FollowerReport;
+import io.belay.replication.internal.follower.FollowerStreams;
+import io.belay.replication.internal.follower.FollowerTiming;
+import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
@@ -192,6 +198,66 @@ public final class Replication
         markets.add(market);
 
         return new Views(owner, replica);
+    }
+
+    /**
+     * Sets the site of a node, which is empty by default. A standby is chosen automatically only within the owner's site.
+     *
+     * @param nodeId any node, including this one.
+     * @param site   the name of its site.
+     */
+    public void site(final int nodeId, final String site)
+    {
+        ownerAgent.site(nodeId, site);
+    }
+
+    /**
+     * Lets this node follow, and feed the followers of, the markets that have followers. Must be called after all markets have
+     * been added.
+     *
+     * @param followerStreams the factory for the streams, which are opened only to other members of those markets.
+     * @return the agent that feeds followers, which the caller runs; or null if no market has followers.
+     */
+    public FollowerFeedAgent enableFollowers(final FollowerStreams followerStreams)
+    {
+        final List<MarketDefinition> followed = markets.stream().filter(MarketDefinition::hasFollowers).toList();
+        if (followed.isEmpty())
+        {
+            return null;
+        }
+
+        final long rotationNs = markets.size() / ReplicaView.HEARTBEAT_MARKETS_MAX * config.heartbeatIntervalNs();
+        final FollowerTiming timing = new FollowerTiming(
+            config.heartbeatIntervalNs(), 2 * config.replicaTimeoutNs() + rotationNs, config.retryIntervalNs());
+        final FollowerClient client =
+            new FollowerClient(config.nodeId(), timing, followerStreams.entriesFromOthers(), nanoClock, errorHandler);
+        journalAgent.enableFollowing(client);
+        final FollowerFeedAgent feed =
+            new FollowerFeedAgent(config.nodeId(), journal, timing, followerStreams.statusFromOthers(), nanoClock, errorHandler);
+        followed.stream().flatMap(this::otherMembers).distinct().forEach((nodeId) ->
+        {
+            client.addPeer(followerStreams.statusTo(nodeId));
+            feed.addPeer(nodeId, followerStreams.entriesTo(nodeId));
+        });
+
+        for (final MarketDefinition market : followed)
+        {
+            final SharedMarketStates.SharedState state = sharedStates.get(market.marketId());
+            state.followerReports(otherMembers(market).map((nodeId) -> new FollowerReport(nodeId, timing, nanoClock.nanoTime()))
+                .toArray(FollowerReport[]::new));
+            Stream.of(state.followerReports()).forEach((report) -> feed.addMarket(market.marketId(), state, report));
+            if (market.memberNodeIds().contains(config.nodeId()))
+            {
+                journalAgent.follow(market.marketId(), timing, journal::hasRoom, instance);
+            }
+        }
+
+        return feed;
+    }
+
+    private Stream<Integer> otherMembers(final MarketDefinition market)
+    {
+        return market.memberNodeIds().stream().filter((nodeId) -> nodeId != config.nodeId());
     }
 
     /**

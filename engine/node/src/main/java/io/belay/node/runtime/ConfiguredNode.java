@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
@@ -189,7 +190,11 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             NodeConfig.STANDBY_LOST, hasStandby ? lost.name() : "",
             NodeConfig.DEGRADE_AFTER, market.degrades() ? Durations.text(market.degradeAfterNs()) : "",
             NodeConfig.FAILOVER_AFTER, hasStandby ? Durations.text(market.failoverAfterNs()) : "",
-            NodeConfig.REPLACE_AFTER, hasStandby ? Durations.text(market.replaceAfterNs()) : "");
+            NodeConfig.REPLACE_AFTER, hasStandby ? Durations.text(market.replaceAfterNs()) : "",
+            NodeConfig.FOLLOWERS, market.memberNodeIds().stream()
+                .filter((id) -> id != market.ownerNodeId() && id != market.standbyNodeId())
+                .map(this::nameOf).sorted().collect(Collectors.joining(",")),
+            NodeConfig.W_MIN, 1 == market.wMin() ? "" : Integer.toString(market.wMin()));
     }
 
     private String nameOf(final int id)

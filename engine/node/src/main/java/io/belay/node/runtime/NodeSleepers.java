@@ -14,8 +14,10 @@ import org.agrona.CloseHelper;
  * @param journal   for the thread that writes the journal, which may be the same thread.
  * @param snapshots for the thread that stores snapshots.
  * @param repairs   for the thread that exchanges the entries of damaged files.
+ * @param followers for the thread that feeds followers.
  */
-record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots, Sleeper repairs) implements AutoCloseable
+record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots, Sleeper repairs, Sleeper followers)
+    implements AutoCloseable
 {
     static NodeSleepers of(final NodeConfig config, final String aeronDirectory)
     {
@@ -23,12 +25,13 @@ record NodeSleepers(Sleeper owner, Sleeper journal, Sleeper snapshots, Sleeper r
         final Sleeper owner = Sleeper.ofAgent(directory);
         final Sleeper journal = Threading.SHARED == config.threading() ? owner.ofLodger() : Sleeper.ofAgent(directory);
 
-        return new NodeSleepers(owner, journal, Sleeper.ofCaller(directory), Sleeper.ofCaller(directory));
+        return new NodeSleepers(
+            owner, journal, Sleeper.ofCaller(directory), Sleeper.ofCaller(directory), Sleeper.ofCaller(directory));
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(owner, journal, snapshots, repairs);
+        CloseHelper.quietCloseAll(owner, journal, snapshots, repairs, followers);
     }
 }

@@ -16,6 +16,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.config.Endpoint;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.ReplicationStreams;
+import io.belay.replication.internal.follower.FollowerStreams;
 import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
@@ -42,13 +43,15 @@ import org.agrona.ErrorHandler;
  * <p>
  * The streams of local and remote clients use the machine's shared driver. All other streams use the {@link LinkDriver}.
  */
-public final class NodeStreams implements ReplicationStreams, AutoCloseable
+public final class NodeStreams implements ReplicationStreams, FollowerStreams, AutoCloseable
 {
     public static final int WAL_STREAM_ID = 1001;
     public static final int ACK_STREAM_ID = 1002;
     public static final int PEER_STREAM_ID = 1003;
     public static final int SNAPSHOT_STREAM_ID = 1004;
     public static final int REPAIR_STREAM_ID = 1010;
+    static final int FOLLOWER_STATUS_STREAM_ID = 1011;
+    static final int FOLLOWER_ENTRIES_STREAM_ID = 1012;
     /** Half a term is in flight at most, so a repair queues little in front of live appends. */
     private static final int REPAIR_TERM_BYTES = 256 << 10;
     private static final int SNAPSHOT_TERM_BYTES = 1 << 20;
@@ -67,6 +70,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     private final Streams journalStreams;
     private final Streams snapshotStreams;
     private final Streams repairStreams;
+    private final Streams feedStreams;
     private final NodeConfig config;
     private final int mtuBytes;
     private final ErrorHandler errorHandler;
@@ -89,6 +93,7 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
         journalStreams = streams.ofThread(sleepers.journal(), driverThread);
         snapshotStreams = streams.ofThread(sleepers.snapshots(), driverThread);
         repairStreams = streams.ofThread(sleepers.repairs(), driverThread);
+        feedStreams = streams.ofThread(sleepers.followers(), driverThread);
         this.config = config;
         mtuBytes = links.mtuBytes(config);
         this.errorHandler = errorHandler;
@@ -325,6 +330,36 @@ public final class NodeStreams implements ReplicationStreams, AutoCloseable
     public InboundStream snapshotsFromOthers()
     {
         return fromPeers(snapshotStreams, SNAPSHOT_STREAM_ID, SourceListener.NONE);
+    }
+
+    @Override
+    public OutboundStream statusTo(final int nodeId)
+    {
+        final NodeAddress peer = peerOf(nodeId);
+        final String channel = Channels.udp(peer.endpoint(), Math.min(mtuBytes, DatagramSize.ANY_PATH_BYTES), PEER_TERM_BYTES);
+
+        return openToPeer(journalStreams, peer, channel, FOLLOWER_STATUS_STREAM_ID);
+    }
+
+    @Override
+    public InboundStream statusFromOthers()
+    {
+        return fromPeers(feedStreams, FOLLOWER_STATUS_STREAM_ID, SourceListener.NONE);
+    }
+
+    @Override
+    public OutboundStream entriesTo(final int nodeId)
+    {
+        final NodeAddress peer = peerOf(nodeId);
+
+        return openToPeer(
+            feedStreams, peer, Channels.udp(peer.endpoint(), mtuBytes, config.walTermBytes()), FOLLOWER_ENTRIES_STREAM_ID);
+    }
+
+    @Override
+    public InboundStream entriesFromOthers()
+    {
+        return fromPeers(journalStreams, FOLLOWER_ENTRIES_STREAM_ID, SourceListener.NONE);
     }
 
     /** Connects the repair agent to those of all other nodes. */

@@ -57,6 +57,7 @@ import io.belay.replication.OwnerAgent;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.clock.ClockGuard;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.log.LocalDiskMonitor;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
@@ -130,6 +131,9 @@ public final class NodeWiring implements AutoCloseable
     private PathMonitor paths;
     private ReaderRetentionAgent readerRetention;
     private ScrubAgent scrubber;
+    /** Null unless a market has followers. */
+    private FollowerFeedAgent followerFeed;
+    private FollowerRetentionAgent followerRetention;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
 
@@ -280,6 +284,7 @@ public final class NodeWiring implements AutoCloseable
         replication.owner().events(events);
         final MarketTable table = wireMarkets(events);
         wireStateMachines();
+        wireFollowers();
         replication.open();
         if (null != files)
         {
@@ -323,6 +328,16 @@ public final class NodeWiring implements AutoCloseable
         publishClientAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
+    }
+
+    private void wireFollowers()
+    {
+        followerFeed = replication.enableFollowers(streams);
+        if (null != followerFeed && 0 != config.readersKeepBytes())
+        {
+            followerRetention = new FollowerRetentionAgent(config, journal, followerFeed::neededSequence, nanoClock);
+            readerAgents.add(followerRetention);
+        }
     }
 
     private void wireStateMachines()
@@ -379,8 +394,11 @@ public final class NodeWiring implements AutoCloseable
                 null == snapshots.unreplacedDamage(market.marketId()) ? "store a newer snapshot of it" :
                 "its snapshot is damaged, and no other copy has been found yet; store a new one"));
 
-        return Stream.concat(Stream.concat(markets, controlEntries.holds()),
-            null == readerRetention ? Stream.empty() : readerRetention.holds()).toList();
+        final Stream<RetentionProbe.Hold> readers = Stream.concat(
+            null == readerRetention ? Stream.empty() : readerRetention.holds(),
+            null == followerRetention ? Stream.empty() : followerRetention.holds());
+
+        return Stream.concat(Stream.concat(markets, controlEntries.holds()), readers).toList();
     }
 
     private void wireScrubber(final NodeGauges gauges, final NodeEventLog eventLog)
@@ -447,6 +465,7 @@ public final class NodeWiring implements AutoCloseable
         for (final NodeConfig.NodeAddress node : config.nodes().values())
         {
             names.put(node.id(), node.name());
+            replication.site(node.id(), node.site());
             if (node.id() != config.self().id())
             {
                 ownerLiveness.add(node.id(), node.name());
@@ -562,6 +581,11 @@ public final class NodeWiring implements AutoCloseable
         threads.start(tasks.watchThread("repair-transfer", scrubber.repairAgent()),
             new BackoffIdleStrategy(0, 0, SNAPSHOT_PARK_MIN_NS, SNAPSHOT_PARK_MAX_NS));
         threads.start(tasks, new SleepingIdleStrategy(TaskMonitor.INTERVAL_NS));
+        if (null != followerFeed)
+        {
+            threads.start(tasks.watchThread("followers", followerFeed), new FeedIdleStrategy(followerFeed::isFeeding));
+        }
+
         if (paths.hasPeers())
         {
             threads.start(paths, new SleepingIdleStrategy(GaugedAgent.INTERVAL_NS));

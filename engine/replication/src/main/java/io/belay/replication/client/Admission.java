@@ -28,6 +28,7 @@ public final class Admission
     private final BooleanSupplier hasFreeSpace;
     private final PausedAppends queued = new PausedAppends();
     private boolean isPaused;
+    private boolean isBelowMinimumW;
     private long pauseDeadlineNs;
 
     /**
@@ -78,6 +79,17 @@ public final class Admission
         return isPaused;
     }
 
+    /** Sets whether the current term has too few replicas to commit anything. Appends and retries are then refused. */
+    public void setBelowMinimumW(final boolean isBelow)
+    {
+        isBelowMinimumW = isBelow;
+    }
+
+    private boolean isLive()
+    {
+        return OwnerState.LIVE == market.state() && !isBelowMinimumW;
+    }
+
     /** Returns whether no append is queued. */
     public boolean isIdle()
     {
@@ -123,7 +135,7 @@ public final class Admission
     {
         final Append first = run.first;
         final ClientSession session = first.session;
-        final boolean isOpen = OwnerState.LIVE == market.state() && !isPaused(nowNs) && isIdle() && hasFreeSpace.getAsBoolean();
+        final boolean isOpen = isLive() && !isPaused(nowNs) && isIdle() && hasFreeSpace.getAsBoolean();
         if (!isOpen || !session.isInOrder(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
             null != incarnations.admit(session, first.incarnation, null, nowNs))
         {
@@ -186,7 +198,7 @@ public final class Admission
 
     private RefusalCode admit(final Append append, final long nowNs)
     {
-        if (OwnerState.LIVE != market.state())
+        if (!isLive())
         {
             return notLiveCode();
         }
@@ -299,7 +311,7 @@ public final class Admission
             append.session.markUsedByAnother(append.clientSequence, sessions.windowMax());
         }
 
-        return OwnerState.LIVE == market.state() ? RefusalCode.OUT_OF_TURN : notLiveCode();
+        return isLive() ? RefusalCode.OUT_OF_TURN : notLiveCode();
     }
 
     /**
@@ -308,7 +320,7 @@ public final class Admission
      */
     RefusalCode windowFullCode(final long nowNs)
     {
-        return OwnerState.LIVE == market.state() || isPaused(nowNs) ? RefusalCode.WINDOW_FULL : notLiveCode();
+        return isLive() || isPaused(nowNs) ? RefusalCode.WINDOW_FULL : notLiveCode();
     }
 
     private RefusalCode notLiveCode()

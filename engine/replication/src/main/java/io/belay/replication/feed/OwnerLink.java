@@ -26,6 +26,7 @@ public final class OwnerLink
     boolean hasAnnouncedLeases;
     boolean hasAnnouncedReadiness;
     boolean hasAnnouncedClockReports;
+    boolean hasAnnouncedFollowers;
     /** Whether the node needs a ClockReport at the next heartbeat, because it is new or the last one was back pressured. */
     public boolean isClockReportDue;
     /** Whether the node is reachable and answers RepairRequest. The repair agent's thread reads this. */
@@ -86,6 +87,12 @@ public final class OwnerLink
     public boolean exchangesReadiness()
     {
         return hasAnnouncedReadiness && isAlive();
+    }
+
+    /** Returns whether the other node is reachable, but has no market with followers, as with a release before 0.4.0. */
+    public boolean lacksFollowers()
+    {
+        return !hasAnnouncedFollowers && isAlive();
     }
 
     /** Returns whether the other node is reachable, and sends and accepts ClockReport. */

@@ -144,6 +144,7 @@ public final class OwnerLinks
         link.hasAnnouncedLeases = Features.has(features, Features.READ_LEASE);
         link.servesRepairs = Features.has(features, Features.REPAIR);
         link.hasAnnouncedReadiness = Features.has(features, Features.RUNNER_READINESS);
+        link.hasAnnouncedFollowers = Features.has(features, Features.FOLLOWERS);
         link.hasAnnouncedClockReports = Features.has(features, Features.CLOCK_REPORT);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);

@@ -23,6 +23,8 @@ public final class Quorum
     private final ReplicaSlot local;
     private StandbyFeed standby;
     private int w;
+    private int wMin = 1;
+    /** Whether the term is established, at a W at which the market may commit. */
     private boolean isEstablished;
 
     public Quorum(final ReplicatedMarket market, final ReplicaSlot local, final OutcomeSender outcomes)
@@ -32,6 +34,12 @@ public final class Quorum
         this.outcomes = outcomes;
         log = market.log();
         watermarks = market.sharedState().watermarks();
+    }
+
+    /** Sets the lowest W at which entries are committed. Must be called before the first term. */
+    public void requireW(final int lowestW)
+    {
+        wMin = lowestW;
     }
 
     /** Returns the slot of the local journal, which is treated as an ordinary replica. */
@@ -68,7 +76,7 @@ public final class Quorum
     {
         w = term.establishingW();
         isEstablished = false;
-        outcomes.begin(term.w());
+        outcomes.begin(Math.max(term.w(), wMin)); // Outcomes of the previous term may still be back pressured.
     }
 
     public void establish(final Term term, final long nowNs)
@@ -77,7 +85,7 @@ public final class Quorum
             log.epochStartPosition() + " is established, but only position " + committedPosition() + " is committed";
 
         w = term.w();
-        isEstablished = true;
+        isEstablished = w >= wMin;
         advance(nowNs);
     }
 

@@ -314,17 +314,23 @@ public final class MarketLog
      */
     public boolean establish(final long localJournalId, final long standbyJournalId)
     {
-        lease.onCommitted(epochStartPosition);
-        final long hlc = nextControlTimestamp();
-        if (hlc < 0 ||
-            !recordControlEntry(entries.established(prepareNext(hlc, history.lastTxid()), localJournalId, standbyJournalId)))
+        final boolean isWritten = establishWithoutCommit(localJournalId, standbyJournalId);
+        if (isWritten)
         {
-            return false;
+            commit(chain().firstTxid(chain().size() - 1) - 1);
         }
 
-        commit(chain().firstTxid(chain().size() - 1) - 1);
+        return isWritten;
+    }
 
-        return true;
+    /** Like {@link #establish}, for an epoch with too few replicas to commit anything, even the frames that it has inherited. */
+    public boolean establishWithoutCommit(final long localJournalId, final long standbyJournalId)
+    {
+        lease.onCommitted(epochStartPosition);
+        final long hlc = nextControlTimestamp();
+
+        return hlc >= 0 &&
+            recordControlEntry(entries.established(prepareNext(hlc, history.lastTxid()), localJournalId, standbyJournalId));
     }
 
     /** Raises the ceiling of an active market ahead of time, if the renewal is due. */

@@ -6,6 +6,8 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.Watermarks;
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.follower.FollowerProgress;
+import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.wire.Epoch;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 
@@ -37,6 +39,9 @@ public final class SharedMarketStates
             AtomicLongFieldUpdater.newUpdater(SharedState.class, "durableTxid");
 
         private final Watermarks watermarks = new Watermarks();
+        private final FollowerProgress followerProgress = new FollowerProgress();
+        private final AtomicLong newestReportedEpoch = new AtomicLong(Epoch.NONE);
+        private volatile FollowerReport[] followerReports = new FollowerReport[0];
         private volatile boolean isOwned;
         private volatile int replicaNodeId = MarketDefinition.NOBODY;
         private volatile long committedTxid;
@@ -63,6 +68,72 @@ public final class SharedMarketStates
         public Watermarks watermarks()
         {
             return watermarks;
+        }
+
+        /** Returns this node's progress as a follower. */
+        public FollowerProgress followerProgress()
+        {
+            return followerProgress;
+        }
+
+        /** Returns the reports of the other members, or none if the market has no followers. The array must not be modified. */
+        public FollowerReport[] followerReports()
+        {
+            return followerReports;
+        }
+
+        public void followerReports(final FollowerReport[] reports)
+        {
+            followerReports = reports.clone();
+        }
+
+        /** Returns the report of a node, or null if that node is not a member. */
+        public FollowerReport followerReport(final int nodeId)
+        {
+            for (final FollowerReport report : followerReports)
+            {
+                if (nodeId == report.nodeId())
+                {
+                    return report;
+                }
+            }
+
+            return null;
+        }
+
+        /** Returns the newest epoch that its owner has reported as established. The local journal may not have it yet. */
+        public long newestReportedEpoch()
+        {
+            return newestReportedEpoch.get();
+        }
+
+        public void onEpochReported(final long epoch)
+        {
+            newestReportedEpoch.accumulateAndGet(epoch, Math::max);
+        }
+
+        /** Like {@link #deletedEntriesSummary()}, for one node, which may be a follower. */
+        public SnapshotHead deletedEntriesSummary(final int nodeId)
+        {
+            final FollowerReport report = !isOwned || nodeId == replicaNodeId ? null : followerReport(nodeId);
+
+            return null == report ? deletedEntriesSummary : report.deletedEntriesSummary();
+        }
+
+        /** Returns the summary that reaches furthest among those for the other replica and for the followers, or null. */
+        public SnapshotHead furthestDeletedEntriesSummary()
+        {
+            SnapshotHead furthest = deletedEntriesSummary;
+            for (final FollowerReport report : followerReports)
+            {
+                final SnapshotHead head = isOwned ? report.deletedEntriesSummary() : null;
+                if (null != head && (null == furthest || head.numbers().position() > furthest.numbers().position()))
+                {
+                    furthest = head;
+                }
+            }
+
+            return furthest;
         }
 
         /** Returns whether this node owns the market or is becoming its owner. */

@@ -321,6 +321,12 @@ public final class AckPublisher implements ReplicaOutput
         features |= Features.RUNNER_READINESS;
     }
 
+    /** Announces that this node can be a follower, and feeds followers. */
+    public void announceFollowers()
+    {
+        features |= Features.FOLLOWERS;
+    }
+
     /** Announces that this node reports its clocks, and compares them with those of other nodes. */
     public void announceClockReports()
     {

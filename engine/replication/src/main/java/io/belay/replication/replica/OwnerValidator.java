@@ -46,6 +46,12 @@ final class OwnerValidator
     private StateReason localRejectionReason(final ReplicaMarket market, final Claim claim, final EpochChain ownerChain)
     {
         final EpochChain chain = market.history.chain();
+        final long reported = market.sharedState.newestReportedEpoch();
+        if (Claim.FORCED != claim && reported > CommonPoint.newestEstablished(chain, ownerChain) &&
+            !isCreatorOf(nodeId, reported))
+        {
+            return StateReason.NOT_ELIGIBLE; // The market has continued without this journal, whatever its epochs permit.
+        }
 
         return switch (claim)
         {

@@ -8,6 +8,8 @@ import io.belay.journal.SnapshotHead;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.replication.FrameSink;
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.follower.FollowerSubscription;
+import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.log.ReplicationException;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.Claim;
@@ -25,6 +27,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * The replica side of the replication protocol, with one session per market. The same code runs on the owner's node and on the
@@ -118,6 +121,22 @@ public final class ReplicaCore
         market.promise = new LeasePromise(market, nodeId, clock, isGranting, replicaTimeoutNs);
     }
 
+    /**
+     * Lets this node follow a registered market whenever it is not a replica.
+     *
+     * @param hasRoom           whether the journal has space for more entries.
+     * @param firstSubscription a random number, so that a response to an earlier process is recognised.
+     */
+    public FollowerSubscription enableFollowing(
+        final long marketId, final FollowerTiming timing, final BooleanSupplier hasRoom, final long firstSubscription)
+    {
+        final ReplicaMarket market = markets.get(marketId);
+        final FollowerLog log = new FollowerLog(market, sink, writer, unsynced, errorHandler);
+        market.follower = new FollowerMarket(nodeId, market, log, timing, hasRoom, firstSubscription, errorHandler);
+
+        return market.follower;
+    }
+
     public long malformedMessageCount()
     {
         return malformedMessageCount;
@@ -185,6 +204,11 @@ public final class ReplicaCore
 
     private void follow(final ReplicaMarket market, final MarketOpenRequest marketOpenRequest)
     {
+        if (null != market.follower)
+        {
+            market.follower.onSessionOpened();
+        }
+
         market.raiseFence(marketOpenRequest.epoch(), marketOpenRequest.ownerInstance());
         market.source = marketOpenRequest.source();
         market.session = marketOpenRequest.session();
@@ -304,6 +328,11 @@ public final class ReplicaCore
             if (market.state().canTransitionTo(ReplicaState.BROKEN))
             {
                 market.transitionTo(ReplicaState.BROKEN);
+            }
+
+            if (null != market.follower)
+            {
+                market.follower.resubscribe();
             }
 
             market.sharedStateWriter.triggerSnapshotRequest(history);

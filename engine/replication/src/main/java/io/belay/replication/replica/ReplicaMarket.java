@@ -6,6 +6,7 @@ import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
@@ -39,6 +40,8 @@ public final class ReplicaMarket
     boolean isLossAccepted;
     /** The promise behind the owner's read lease, or null if the market never has one. */
     LeasePromise promise;
+    /** Null unless the market has followers, and this node is one of its members. */
+    FollowerMarket follower;
 
     public long durableEpoch;
     private long ownerCommittedTxid;
@@ -104,6 +107,51 @@ public final class ReplicaMarket
 
         fenceEpoch = epoch;
         fenceInstance = ownerInstance;
+    }
+
+    /** Makes this node a follower of an owner, and ends any replication session. */
+    void beginFollowing(final int newOwnerNodeId, final long establishedEpoch)
+    {
+        resetOwnerCommittedTxid();
+        transitionTo(ReplicaState.IDLE);
+        source = 0;
+        session = 0;
+        isAckPending = false;
+        pendingStatusReason = StateReason.NULL_VAL;
+        ownerNodeId = newOwnerNodeId;
+        sessionEpoch = establishedEpoch;
+        sharedState.onEpochReported(establishedEpoch);
+        raiseFenceAsFollower(establishedEpoch);
+        sharedStateWriter.setIdle(false);
+        sharedStateWriter.setForeignNodeId(MarketDefinition.NOBODY);
+        sharedStateWriter.onHeartbeat();
+    }
+
+    /** Records the epoch of an entry that this node has stored as a follower. */
+    void onFollowedEpoch(final long epoch)
+    {
+        sessionEpoch = Math.max(sessionEpoch, epoch);
+        if (epoch > fenceEpoch)
+        {
+            raiseFenceAsFollower(epoch);
+        }
+    }
+
+    /** A follower acknowledges nothing, so it may follow an owner that is below its fence. */
+    private void raiseFenceAsFollower(final long epoch)
+    {
+        if (epoch > fenceEpoch)
+        {
+            raiseFence(epoch, 0);
+        }
+
+        sharedStateWriter.follow(ownerNodeId, fenceEpoch);
+    }
+
+    /** Records that the local frames up to a txid are committed. */
+    void confirmCommitted(final long txid)
+    {
+        confirmedCommittedTxid = Math.max(confirmedCommittedTxid, txid);
     }
 
     /** Publishes a copy of the epoch chain to the other agents. Called when an epoch has been established or superseded. */
@@ -260,7 +308,7 @@ public final class ReplicaMarket
      */
     public long committedTxid()
     {
-        final long fromOwner = ReplicaState.MATCHED == state ? ownerCommittedTxid : 0;
+        final long fromOwner = ReplicaState.MATCHED == state ? ownerCommittedTxid : null == follower ? 0 : confirmedCommittedTxid;
 
         return Math.min(Math.max(fromOwner, history.committedTxid()), history.lastTxid());
     }

@@ -76,4 +76,10 @@ public final class LocalSnapshotSourceState implements SnapshotSourceState
     {
         return sharedStates.get(marketId).deletedEntriesSummary();
     }
+
+    @Override
+    public SnapshotHead deletedEntriesSummary(final long marketId, final int nodeId)
+    {
+        return sharedStates.get(marketId).deletedEntriesSummary(nodeId);
+    }
 }

@@ -109,7 +109,7 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
             final long fromTxid = request.fromTxid();
             final StoredSnapshot newest = store.newest(request.marketId(), fromTxid);
             final long firstTxid = markets.firstRetainedTxid(request.marketId());
-            final SnapshotHead entries = markets.deletedEntriesSummary(request.marketId());
+            final SnapshotHead entries = markets.deletedEntriesSummary(request.marketId(), request.fromNodeId());
             final boolean areEntriesDeleted = null != entries && entries.numbers().txid() < fromTxid;
             areFramesDeleted = firstTxid > fromTxid || (null != newest &&
                 (areEntriesDeleted || (firstTxid == fromTxid && markets.isTruncatedBeforeFirstFrame(request.marketId()))));

@@ -37,4 +37,10 @@ public interface SnapshotSourceState
      * such node is known.
      */
     SnapshotHead deletedEntriesSummary(long marketId);
+
+    /** Like {@link #deletedEntriesSummary(long)}, for one node, which may be a follower. */
+    default SnapshotHead deletedEntriesSummary(final long marketId, final int nodeId)
+    {
+        return deletedEntriesSummary(marketId);
+    }
 }

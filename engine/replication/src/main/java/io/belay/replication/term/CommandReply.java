@@ -55,6 +55,12 @@ final class CommandReply
         startNs = node.nanoTime();
     }
 
+    /** Returns a reply for a change that the node has started itself. It appears in the event log, and is not sent. */
+    static CommandReply ofAutomaticChange(final OwnerNode node, final PeerNodes nodes, final String description)
+    {
+        return new CommandReply(node, nodes, new ArrayList<>(), null, 0, null).describedAs(description, Caller.UNKNOWN);
+    }
+
     /** Sets the command text and the caller for the node's event log. */
     CommandReply describedAs(final String message, final Caller issuedBy)
     {

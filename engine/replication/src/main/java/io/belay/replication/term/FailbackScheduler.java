@@ -62,6 +62,12 @@ final class FailbackScheduler
                     new Handover(market, node, nodes, null, nodes.publisher(failbackNodeId), node.nextSession()));
                 count++;
             }
+            else if (MarketDefinition.NOBODY != failbackNodeId && isSwapDue(market, failbackNodeId, nowNs) &&
+                market.ownerChangeRunner.tryBeginFailbackSwap())
+            {
+                market.ownerChangeRunner.begin(StandbyAssignment.automatic(market, node, nodes, failbackNodeId));
+                count++;
+            }
         }
 
         return count;
@@ -72,5 +78,13 @@ final class FailbackScheduler
         return OwnerState.LIVE == market.state() && nowNs - market.termStateMachine.establishedNs() >= SETTLE_NS &&
             null == machines.findUnready(market, failbackNodeId) &&
             !nodes.isShuttingDown(failbackNodeId) && HandoverCode.ACCEPTED == Handover.checkPreconditions(market, failbackNodeId);
+    }
+
+    /** A follower has replaced the node while it was down, so it returns as a follower, and must first become the standby. */
+    private boolean isSwapDue(final OwnerMarket market, final int failbackNodeId, final long nowNs)
+    {
+        return OwnerState.LIVE == market.state() && 2 == market.w() && failbackNodeId != market.standbyNodeId() &&
+            !market.ownerChangeRunner.isBusy() && nowNs - market.termStateMachine.establishedNs() >= SETTLE_NS &&
+            market.selector.isCaughtUp(failbackNodeId) && null == machines.findUnready(market, failbackNodeId);
     }
 }

@@ -61,7 +61,7 @@ final class FailoverCandidate
         final EpochChain chain = sharedState.chain();
         final int newest = chain.newestEstablished();
         final boolean isCandidate = node.id() != ownerNodeId && newest >= 0 && node.id() == chain.standbyNodeId(newest);
-        if (!isCandidate || node.disk().isStalled())
+        if (!isCandidate || node.disk().isStalled() || sharedState.newestReportedEpoch() > chain.epoch(newest))
         {
             return false;
         }

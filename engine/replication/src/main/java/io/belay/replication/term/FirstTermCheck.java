@@ -3,6 +3,7 @@ package io.belay.replication.term;
 import java.util.stream.IntStream;
 
 import io.belay.journal.EpochChain;
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.wal.Claim;
@@ -22,6 +23,8 @@ final class FirstTermCheck
 {
     /** The id of all requests of this check. They need no correlation, because any response is equally valid. */
     static final long REQUEST_ID = 0;
+    /** The id of the response from a node whose copy no epoch names. Earlier releases ignore it. */
+    static final long FOLLOWER_RESPONSE_ID = 5;
 
     private static final long RESPONSE_TIMEOUT_NS = 500_000_000L;
     private static final long RETRY_NS = 50_000_000L;
@@ -33,6 +36,9 @@ final class FirstTermCheck
     /** The newest established epoch that another node has reported. */
     private long newestReportedEpoch = Epoch.NONE;
     private final IntHashSet respondedNodeIds = new IntHashSet();
+    private final IntHashSet followerNodeIds = new IntHashSet();
+    /** The newest of this node's epochs that a follower has reported. */
+    private long newestFollowerEpoch = Epoch.NONE;
     private boolean isComplete;
     private boolean isOwnershipUnknown;
     private long lastPollNs;
@@ -55,6 +61,8 @@ final class FirstTermCheck
     void complete()
     {
         isComplete = true;
+        followerNodeIds.clear();
+        newestFollowerEpoch = Epoch.NONE;
     }
 
     /** Restarts the check, because the intended standby has lost its disk and may have owned the market with another standby. */
@@ -94,7 +102,7 @@ final class FirstTermCheck
     /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */
     boolean isOwnershipUnknown()
     {
-        return isOwnershipUnknown;
+        return isOwnershipUnknown || (market.isBetweenTerms() && awaitsReplica());
     }
 
     /**
@@ -133,14 +141,50 @@ final class FirstTermCheck
         if (nowNs - nextRequestNs >= 0)
         {
             nextRequestNs = nowNs + RETRY_NS;
-            if (nodes.requestStatusFromPeers(REQUEST_ID, market.log().marketId(), standbyNodeId) &&
+            final int skippedNodeId = market.definition.hasFollowers() ? MarketDefinition.NOBODY : standbyNodeId;
+            if (nodes.requestStatusFromPeers(REQUEST_ID, market.log().marketId(), skippedNodeId) &&
                 deadlineNs - nowNs > RESPONSE_TIMEOUT_NS)
             {
                 deadlineNs = nowNs + RESPONSE_TIMEOUT_NS; // All requests were sent, so a shorter wait is enough.
             }
         }
 
-        return nowNs - deadlineNs >= 0;
+        return nowNs - deadlineNs >= 0 && !awaitsReplica();
+    }
+
+    /**
+     * A follower proves that the market exists, and how far it has come, but may lack acknowledged entries. The log is therefore
+     * neither started anew nor restored from the follower, or from a replica that is behind it.
+     */
+    private boolean awaitsReplica()
+    {
+        final long lastEpoch = market.log().history().lastEpoch();
+
+        return newestFollowerEpoch > lastEpoch &&
+            (newestFollowerEpoch > newestReportedEpoch || followerNodeIds.contains(market.term.linkNodeId()));
+    }
+
+    /** Handles the status of a node whose copy no epoch names. */
+    OwnershipDecision onFollowerStatus(final PeerReplicaStatus status, final long nowNs)
+    {
+        if (Epoch.nodeId(status.epoch()) != node.id())
+        {
+            return onPeerStatus(status, nowNs);
+        }
+
+        respondedNodeIds.add(status.nodeId());
+        if (market.isOwner() && market.isBetweenTerms() && !isCheckUnnecessary())
+        {
+            followerNodeIds.add(status.nodeId());
+            newestFollowerEpoch = Math.max(newestFollowerEpoch, status.epoch());
+            if (awaitsReplica())
+            {
+                market.problem("follower " + nodes.name(status.nodeId()) + " has " + status + ", which this node has lost. " +
+                    "Start the market's last standby or, if its disk is lost too, promote the follower with --accept-loss");
+            }
+        }
+
+        return null;
     }
 
     /** Handles another node's replica status. If it names a newer established epoch, the market continues from that epoch. */
@@ -148,8 +192,10 @@ final class FirstTermCheck
     {
         respondedNodeIds.add(peerReplicaStatus.nodeId());
         final long epoch = peerReplicaStatus.epoch();
+        followerNodeIds.remove(peerReplicaStatus.nodeId());
         if (!market.isOwner() || !market.isBetweenTerms() || isCheckUnnecessary() ||
-            epoch <= Math.max(newestReportedEpoch, market.log().history().lastEpoch()))
+            (epoch <= Math.max(newestReportedEpoch, market.log().history().lastEpoch()) &&
+            !(awaitsReplica() && epoch >= Math.max(newestFollowerEpoch, newestReportedEpoch))))
         {
             return null;
         }

@@ -64,8 +64,9 @@ final class GracefulStandbyRelease implements OwnerChange
     private void begin(final Phase next, final long nowNs)
     {
         phase = next;
+        final int nextNodeId = market.selector.followerInPlaceOf(standbyNodeId);
         market.termStateMachine.begin(
-            Phase.RELEASING == next ? Term.release(standbyNodeId, standbyNodeId) : Term.degraded(Claim.OWNS, standbyNodeId),
+            Phase.RELEASING == next ? Term.release(standbyNodeId, nextNodeId) : Term.degraded(Claim.OWNS, nextNodeId),
             nowNs, "degrading to W=1, because the standby is shutting down or its disk is full");
     }
 

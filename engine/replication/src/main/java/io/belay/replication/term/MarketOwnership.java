@@ -81,6 +81,34 @@ public abstract class MarketOwnership implements ServedMarket
         return state;
     }
 
+    /** Returns whether this node's term has too few replicas to commit anything. It only serves to catch up a new standby. */
+    boolean isBelowMinimumW()
+    {
+        return isOwner() && term.w() < definition.wMin();
+    }
+
+    /** Returns the state as clients and operators see it, for whom a term below the minimum W is not live. */
+    public OwnerState reportedState()
+    {
+        return OwnerState.LIVE == state && isBelowMinimumW() ? OwnerState.REPAIRING : state;
+    }
+
+    /** Describes what happens at W=1, for messages. */
+    String describeDegraded()
+    {
+        return definition.wMin() > 1 ? "accepts no appends" : "runs degraded (W=1)";
+    }
+
+    /** Returns whether the local journal has a copy of the market that no epoch names, and that may lack acknowledged entries. */
+    boolean hasFollowerCopy()
+    {
+        final EpochChain known = sharedState.chain();
+        final int newest = known.newestEstablished();
+
+        return definition.hasFollowers() && newest >= 0 && node.id() != known.ownerNodeId(newest) &&
+            node.id() != known.standbyNodeId(newest);
+    }
+
     /** Changes the state, after validating the transition. No other code assigns the state. */
     void transitionTo(final OwnerState next)
     {

@@ -11,7 +11,7 @@ import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
 /**
- * Recovers a market that has no owner. When a follower stops receiving heartbeats for the market, it notifies the node that
+ * Recovers a market that has no owner. When a node stops receiving heartbeats for the market, it notifies the node that
  * created the newest established epoch, and that node starts a new term.
  */
 final class MissingOwnerDetector
@@ -49,7 +49,8 @@ final class MissingOwnerDetector
     {
         final SharedMarketStates.SharedState sharedState = market.sharedState();
         reportForeignCluster(sharedState.foreignNodeId());
-        final long epoch = Math.max(sharedState.newestEstablished(), newestReportedEpoch);
+        final long epoch =
+            Math.max(sharedState.newestEstablished(), Math.max(newestReportedEpoch, sharedState.newestReportedEpoch()));
         final long heartbeatCount = sharedState.heartbeatCount();
         final boolean hasHeartbeat = heartbeatCount != lastHeartbeatCount && !sharedState.isIdle() && market.isFollowingAnother();
         final boolean isOwnerless = !hasHeartbeat && Epoch.NONE == sharedState.successor();

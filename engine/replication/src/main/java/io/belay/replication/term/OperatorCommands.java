@@ -220,7 +220,7 @@ public final class OperatorCommands
     {
         final String alreadyOwner = "this node is already the owner";
         final String standbyAdvice = market.describeSecondReplica();
-        if (OwnerState.LIVE == market.state())
+        if (OwnerState.LIVE == market.reportedState())
         {
             reply.done(market, alreadyOwner + (1 == market.w() ? ", running on one replica" : "") + standbyAdvice);
         }
@@ -282,6 +282,7 @@ public final class OperatorCommands
                 market, nodes, !isRemoval && links.to(nodeId).isAlive(), nodeId, isLossAccepted, isWipeConfirmed);
             if (null == reason)
             {
+                market.selector.onAssigned(nodeId);
                 market.ownerChangeRunner.begin(
                     new StandbyAssignment(market, node, nodes, reply, nodeId, isLossAccepted, isWipeConfirmed));
             }

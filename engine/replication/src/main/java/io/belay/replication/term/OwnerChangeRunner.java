@@ -16,6 +16,7 @@ final class OwnerChangeRunner
     private final MarketOwnership market;
     private OwnerChange current;
     private int failbackNodeId = MarketDefinition.NOBODY;
+    private boolean hasBegunFailbackSwap;
     private long takeoverFailedNs;
     private boolean isTakeoverBackedOff;
 
@@ -58,6 +59,16 @@ final class OwnerChangeRunner
     void failBackTo(final int nodeId)
     {
         failbackNodeId = nodeId;
+        hasBegunFailbackSwap = false;
+    }
+
+    /** Returns true once per failback: making the returned node the standby pauses appends, so it is tried only once. */
+    boolean tryBeginFailbackSwap()
+    {
+        final boolean isFirst = !hasBegunFailbackSwap;
+        hasBegunFailbackSwap = true;
+
+        return isFirst;
     }
 
     int failbackNodeId()

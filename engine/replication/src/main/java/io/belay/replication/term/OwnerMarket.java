@@ -33,9 +33,12 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     final MarketReplicas replicas;
     final TermStateMachine termStateMachine;
     final OwnerRules rules;
+    final StandbySelector selector;
     final OwnerChangeRunner ownerChangeRunner;
     final StandbyJoin join;
     private final StandbyLagMonitor standbyLag;
+    /** Null unless the market has followers. */
+    private final FollowerDuties followers;
     private final List<OwnerMarket> activeMarkets;
     private boolean isActive;
     private long lastAppendCount;
@@ -63,13 +66,16 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         clients = new ClientMarket(this, log, pending, node, sessions, hasFreeSpace);
         quorum = new Quorum(this, new ReplicaSlot(node.id(), node.nanoTime()), clients.outcomes);
         replicas = new MarketReplicas(this, quorum, node, links);
-        rules = new OwnerRules(this, quorum, node, nodes, links);
+        quorum.requireW(definition.wMin());
+        selector = new StandbySelector(this, node, nodes, links);
+        rules = new OwnerRules(this, quorum, node, nodes, links, selector);
         ownerChangeRunner = new OwnerChangeRunner(this);
         join = new StandbyJoin(this, quorum, clients.admission, nodes, node);
         standbyLag = new StandbyLagMonitor(node.config().replicaTimeoutNs());
         termStateMachine = new TermStateMachine(this, node);
         reports = new ReplicaStatusHandler(this, node, nodes);
         spare = new SpareCheck(this, node, nodes);
+        followers = definition.hasFollowers() ? new FollowerDuties(this, node, nodes) : null;
     }
 
     /** Samples by how much the standby lags behind the local journal, and returns whether it is slow. */
@@ -158,7 +164,12 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
             lease.renew(nowNs);
         }
 
-        if (OwnerState.LIVE == state() && clients.outcomes.appendCount() != lastAppendCount)
+        if (null != followers)
+        {
+            followers.doPeriodicWork(nowNs);
+        }
+
+        if (OwnerState.LIVE == reportedState() && clients.outcomes.appendCount() != lastAppendCount)
         {
             lastAppendCount = clients.outcomes.appendCount();
             log().renewCeiling();
@@ -171,7 +182,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
      */
     boolean expectsAppends(final long nowNs)
     {
-        return OwnerState.LIVE == state() && clients.incarnations.isOpen() && !clients.admission.isPaused(nowNs);
+        return OwnerState.LIVE == reportedState() && clients.incarnations.isOpen() && !clients.admission.isPaused(nowNs);
     }
 
     @Override

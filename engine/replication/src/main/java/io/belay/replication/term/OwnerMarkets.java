@@ -176,7 +176,7 @@ public final class OwnerMarkets
         for (int i = canStore.getAsBoolean() ? all.size() - 1 : -1; i >= 0; i--)
         {
             final OwnerMarket market = all.get(i);
-            if (OwnerState.LIVE == market.state() && !market.clients.admission.isPaused(nowNs))
+            if (OwnerState.LIVE == market.reportedState() && !market.clients.admission.isPaused(nowNs))
             {
                 market.log().awaitCeiling();
                 count++;

@@ -34,14 +34,21 @@ final class OwnerRules
     private final FailoverCandidate failoverCandidate;
     private final DegradedPermitCheck permit;
     private final StandbyReplacement replacement;
+    private final StandbySelector selector;
     private boolean hasBeenLive;
     private boolean isStandbyUnavailable;
     private long unavailableSinceNs;
     private int joinTimeoutFactor = 1;
 
     OwnerRules(
-        final MarketOwnership market, final Quorum quorum, final OwnerNode node, final PeerNodes nodes, final OwnerLinks links)
+        final MarketOwnership market,
+        final Quorum quorum,
+        final OwnerNode node,
+        final PeerNodes nodes,
+        final OwnerLinks links,
+        final StandbySelector selector)
     {
+        this.selector = selector;
         this.market = market;
         this.quorum = quorum;
         this.node = node;
@@ -51,7 +58,7 @@ final class OwnerRules
         firstTermCheck = new FirstTermCheck(market, node, nodes, missingOwnerDetector);
         permit = new DegradedPermitCheck(market, quorum.local(), node.arbiter);
         failoverCandidate = new FailoverCandidate(market, node, nodes, permit);
-        replacement = new StandbyReplacement(market, links, nodes);
+        replacement = new StandbyReplacement(market, quorum, node, nodes, selector);
     }
 
     /** Returns the node's first term after startup, or null if another node owns the market. */
@@ -77,8 +84,8 @@ final class OwnerRules
         }
 
         final Term next = onPromoted(false, market.lastKnownOwnerNodeId(), false);
-        final String reason = "the owner is unresponsive; this node takes over and runs degraded (W=1) until node " +
-            nodes.name(next.partnerNodeId()) + " has caught up";
+        final String reason = "the owner is unresponsive; this node takes over and " + market.describeDegraded() +
+            " until node " + nodes.name(next.partnerNodeId()) + " has caught up";
         market.report(reason, null);
         node.events.onFailover(market.log().marketId());
 
@@ -114,7 +121,11 @@ final class OwnerRules
         final EpochChain chain = market.log().chain();
         final int newest = chain.newestEstablished();
         final boolean wasDegraded = newest >= 0 && 1 == chain.w(newest);
-        final long afterNs = wasDegraded ? joinTimeoutFactor * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
+        final int standbyNodeId = market.term.partnerNodeId();
+        final int nextNodeId = selector.followerInPlaceOf(standbyNodeId);
+        // There is no reason to wait for a standby that has timed out, if a follower can restore W=2 at once.
+        final long afterNs = nextNodeId != standbyNodeId && hasBeenLive && !links.to(standbyNodeId).isAlive() ? 0 :
+            wasDegraded ? joinTimeoutFactor * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
         final boolean isWanted = wasDegraded || market.definition.degrades();
         if (!isWanted || nowNs - unavailableSinceNs < afterNs || quorum.local().ackedPosition < market.log().lastPosition() ||
             !permit.isHeld())
@@ -122,12 +133,13 @@ final class OwnerRules
             return null;
         }
 
-        market.reportCondition("the standby is unavailable; this node runs degraded (W=1)",
-            !hasBeenLive || links.hasAnnouncedStop(market.term.partnerNodeId()));
+        market.reportCondition("the standby is unavailable; this node " + market.describeDegraded() +
+            (nextNodeId == standbyNodeId ? "" : " until follower " + nodes.name(nextNodeId) + " has replaced it"),
+            !hasBeenLive || links.hasAnnouncedStop(standbyNodeId));
         joinTimeoutFactor = wasDegraded ? Math.min(2 * joinTimeoutFactor, JOIN_TIMEOUT_FACTOR_MAX) : 1;
         isStandbyUnavailable = false;
 
-        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, market.term.partnerNodeId()), "degrading to W=1");
+        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, nextNodeId), "degrading to W=1");
     }
 
     /**
@@ -174,6 +186,12 @@ final class OwnerRules
             firstTermCheck.onPeerStatus(peerReplicaStatus, nowNs);
     }
 
+    /** Like {@link #onPeerStatus}, from a node whose copy no epoch names. */
+    OwnershipDecision onFollowerStatus(final PeerReplicaStatus status, final long nowNs)
+    {
+        return firstTermCheck.onFollowerStatus(status, nowNs);
+    }
+
     /**
      * Returns whether the sender has taken over while the local disk is stalled, which the local journal cannot observe. This
      * does not apply at W=1, where this node has entries that the others lack.
@@ -190,6 +208,7 @@ final class OwnerRules
     {
         hasBeenLive = true;
         firstTermCheck.complete();
+        replacement.onLive();
         isStandbyUnavailable = false;
         joinTimeoutFactor = 1 == market.w() ? joinTimeoutFactor : 1;
         if (2 == market.w())
@@ -210,6 +229,7 @@ final class OwnerRules
     /** Called when this node has stepped down. */
     void onSteppedDown()
     {
+        selector.reset();
         isStandbyUnavailable = false;
     }
 
@@ -245,8 +265,8 @@ final class OwnerRules
     }
 
     /**
-     * Chooses the future standby after a takeover from an unresponsive node: another reachable node if there is one, otherwise
-     * the previous replica. Returns {@link MarketDefinition#NOBODY} for a market that is configured without a standby.
+     * Chooses the future standby after a takeover from an unresponsive node: a follower or another reachable node if there is
+     * one, otherwise the previous replica. Returns {@link MarketDefinition#NOBODY} for a market that has no standby by design.
      */
     private int chooseNextStandby(final int unresponsiveNodeId)
     {
@@ -259,6 +279,6 @@ final class OwnerRules
         final int former = node.id() != unresponsiveNodeId ? unresponsiveNodeId :
             node.id() == definition.ownerNodeId() ? definition.standbyNodeId() : definition.ownerNodeId();
 
-        return links.reachableOtherThan(unresponsiveNodeId, nodes::isShuttingDown, former);
+        return selector.anyOtherThan(unresponsiveNodeId, former);
     }
 }

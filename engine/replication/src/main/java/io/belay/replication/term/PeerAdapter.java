@@ -182,7 +182,10 @@ public final class PeerAdapter implements MessageHandler
                 // The request is repeated if the response is lost.
                 final PeerReplicaStatus localStatus = null == market ? PeerReplicaStatus.EMPTY :
                     PeerReplicaStatus.of(node.id(), market.sharedState());
-                requester.status(received.inquiry(), received.marketId(), localStatus.epoch(), localStatus.position(),
+                final boolean isFollower =
+                    FirstTermCheck.REQUEST_ID == received.inquiry() && null != market && market.hasFollowerCopy();
+                final long responseId = isFollower ? FirstTermCheck.FOLLOWER_RESPONSE_ID : received.inquiry();
+                requester.status(responseId, received.marketId(), localStatus.epoch(), localStatus.position(),
                     localStatus.txid());
             }
             else if (null != market)
@@ -217,6 +220,11 @@ public final class PeerAdapter implements MessageHandler
         {
             final long nowNs = node.nanoTime();
             market.termStateMachine.apply(market.rules.onPeerStatus(peerStatus, nowNs), nowNs);
+        }
+        else if (FirstTermCheck.FOLLOWER_RESPONSE_ID == received.inquiry())
+        {
+            final long nowNs = node.nanoTime();
+            market.termStateMachine.apply(market.rules.onFollowerStatus(peerStatus, nowNs), nowNs);
         }
         else if (market.ownerChangeRunner.current() instanceof final Promotion promotion)
         {

@@ -12,6 +12,7 @@ public final class PeerNodes
 {
     private final int selfNodeId;
     private final Int2ObjectHashMap<String> names = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<String> sites = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
     final OwnerLivenessTracker liveness = new OwnerLivenessTracker(0);
     /** The time of the last notice from each node that is shutting down or has a full disk. */
@@ -25,6 +26,16 @@ public final class PeerNodes
     public void add(final int nodeId, final String name)
     {
         names.put(nodeId, name);
+    }
+
+    public void setSite(final int nodeId, final String site)
+    {
+        sites.put(nodeId, site);
+    }
+
+    boolean isAtLocalSite(final int nodeId)
+    {
+        return sites.getOrDefault(nodeId, "").equals(sites.getOrDefault(selfNodeId, ""));
     }
 
     public void connect(final int nodeId, final OutboundStream stream)

@@ -147,8 +147,7 @@ final class PeerShutdownHandler
      */
     private int neededBy(final OwnerMarket market, final long nowNs)
     {
-        if ((!market.definition.degrades() && 0 == market.definition.failoverAfterNs()) ||
-            market.ownerChangeRunner.isTakeoverBackedOff(nowNs))
+        if (!market.definition.changesAutomatically() || market.ownerChangeRunner.isTakeoverBackedOff(nowNs))
         {
             return MarketDefinition.NOBODY;
         }

@@ -56,6 +56,7 @@ public final class ReplicaStatusHandler
         if (slot != quorum.local())
         {
             quorum.standby().link().onSessionActivity(nowNs);
+            recordRefusal(status);
         }
 
         if (StateReason.GAP == status.reason || StateReason.NO_SESSION == status.reason)
@@ -83,6 +84,21 @@ public final class ReplicaStatusHandler
         {
             market.epochs.observe(status.fenceEpoch);
             onSessionAccepted(slot, status, nowNs);
+        }
+    }
+
+    /** A node that cannot become the standby must not keep the market degraded while another one could. */
+    private void recordRefusal(final ReplicaStatus status)
+    {
+        final boolean lacksMarket = ResponseCode.UNKNOWN_MARKET == status.code;
+        if (lacksMarket || StateReason.FOREIGN == status.reason || StateReason.DIVERGED == status.reason ||
+            StateReason.ENTRY_LENGTH == status.reason)
+        {
+            market.selector.onRefused(status.replicaNodeId, lacksMarket);
+        }
+        else if (ResponseCode.OK == status.code)
+        {
+            market.selector.onAccepted(status.replicaNodeId);
         }
     }
 

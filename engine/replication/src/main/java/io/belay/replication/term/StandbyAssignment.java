@@ -9,9 +9,9 @@ import io.belay.replication.log.Term;
 import io.belay.sbe.wal.Claim;
 
 /**
- * Replaces or removes a market's standby at an operator's request. The old standby may hold the degraded-mode permit, so it must
- * first durably accept its release, or the operator must confirm that its disk will be wiped. Only then can the new standby count
- * towards the quorum.
+ * Replaces or removes a market's standby at an operator's request, or because it is slow, or for a failback. The old standby
+ * may hold the degraded-mode permit, so it must first durably accept its release, or the operator must confirm that its disk will
+ * be wiped. Only then can the new standby count towards the quorum.
  */
 final class StandbyAssignment implements OwnerChange
 {
@@ -75,6 +75,16 @@ final class StandbyAssignment implements OwnerChange
         }
     }
 
+    /** Starts to replace the standby of a live market with a follower, without an operator. */
+    static StandbyAssignment automatic(
+        final OwnerMarket market, final OwnerNode node, final PeerNodes nodes, final int followerNodeId)
+    {
+        final String description = "automatic change of the standby to " + nodes.name(followerNodeId);
+
+        return new StandbyAssignment(
+            market, node, nodes, CommandReply.ofAutomaticChange(node, nodes, description), followerNodeId, false, false);
+    }
+
     /** Returns the reason why the change cannot start, or null if it can. */
     static String rejectionReason(
         final OwnerMarket market,
@@ -94,6 +104,17 @@ final class StandbyAssignment implements OwnerChange
             return "node '" + nodes.name(newNodeId) + "' has " + market.reports.divergedEntries() +
                 ", which the owner's log lacks " +
                 "and which may have been acknowledged there; accept their loss (--accept-loss), or leave that journal unchanged";
+        }
+
+        if (market.definition.wMin() > 1 && MarketDefinition.NOBODY == newNodeId)
+        {
+            return "the market has w.min=2, so it would accept no appends without a standby; change that setting first";
+        }
+
+        if (market.definition.wMin() > 1 && OwnerState.LIVE == market.reportedState() && !market.selector.isCaughtUp(newNodeId))
+        {
+            return "node '" + nodes.name(newNodeId) + "' is not a follower that has caught up, and with w.min=2 the market " +
+                "would accept no appends until it has; 'belay status' on that node shows its progress";
         }
 
         if (0 == market.quorum.local().journalId)
@@ -157,7 +178,9 @@ final class StandbyAssignment implements OwnerChange
             return 0;
         }
 
-        if (nowNs - deadlineNs >= 0)
+        final boolean isLost =
+            Phase.JOINING == phase && market.definition.hasFollowers() && !market.selector.isAvailable(newNodeId);
+        if (nowNs - deadlineNs >= 0 || isLost)
         {
             expire(nowNs);
 
@@ -206,11 +229,13 @@ final class StandbyAssignment implements OwnerChange
         final StandbyFeed feed = market.quorum.standby();
         if (null != feed && feed.link().isAlive())
         {
-            reply.done(market, "running on one replica, until " + name + " has caught up; 'belay status' shows its progress");
+            reply.done(market, (market.isBelowMinimumW() ? "accepting no appends" : "running on one replica") + ", until " +
+                name + " has caught up; 'belay status' shows its progress");
         }
         else
         {
-            reply.failed(market, name + " is unresponsive; the market runs degraded (W=1) until that node has caught up");
+            reply.failed(market, name + " is unresponsive; the market " + market.describeDegraded() +
+                " until that node has caught up");
         }
     }
 

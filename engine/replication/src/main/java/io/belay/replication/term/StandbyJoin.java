@@ -108,18 +108,19 @@ final class StandbyJoin
 
         final StandbyFeed feed = quorum.standby();
         feed.drive(nowNs);
+        final boolean isLogIdle = market.isBelowMinimumW(); // No append needs to be paused then.
         if (isFinishing ? !admission.isPaused(nowNs) : hasMissedEntries(feed))
         {
             abandonAttempt(nowNs);
         }
-        else if (isFinishing && areBothCaughtUp(feed))
+        else if ((isFinishing || isLogIdle) && areBothCaughtUp(feed))
         {
             reset(nowNs);
             isSlowStandbyReported = false;
 
             return OwnershipDecision.begin(market.replicatedTerm(Claim.OWNS, feed.slot().nodeId), "the standby has caught up");
         }
-        else if (nowNs - nextCheckNs >= 0 && Long.MAX_VALUE != feed.lagEntries())
+        else if (!isLogIdle && nowNs - nextCheckNs >= 0 && Long.MAX_VALUE != feed.lagEntries())
         {
             check(feed, nowNs);
         }

@@ -1,5 +1,6 @@
 package io.belay.replication.term;
 
+import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.feed.Quorum;
@@ -146,15 +147,14 @@ final class TermStateMachine
 
     private int establish()
     {
-        if (quorum.committedPosition() < log.epochStartPosition() || !replicas.isStandbyReady() ||
-            !log.establish(quorum.local().journalId, replicas.standbyJournalId()))
+        if (quorum.committedPosition() < log.epochStartPosition() || !replicas.isStandbyReady() || !writeEstablished())
         {
             return 0;
         }
 
         final Term current = market.term.renewed(); // If the term restarts, this node claims it as the established owner.
         market.term = current;
-        market.clients.admission.resume();
+        admitAppends();
         transitionTo(OwnerState.LIVE);
         final long nowNs = node.nanoTime();
         establishedNs = nowNs;
@@ -168,6 +168,27 @@ final class TermStateMachine
         market.ownerChangeRunner.onLive(nowNs);
 
         return 1;
+    }
+
+    private boolean writeEstablished()
+    {
+        return market.isBelowMinimumW() ? log.establishWithoutCommit(quorum.local().journalId, replicas.standbyJournalId()) :
+            log.establish(quorum.local().journalId, replicas.standbyJournalId());
+    }
+
+    /** Below the minimum W, appends wait for a moment before they are refused, because a follower normally joins at once. */
+    private void admitAppends()
+    {
+        final EpochChain chain = log.chain();
+        market.clients.admission.setBelowMinimumW(market.isBelowMinimumW());
+        if (!market.isBelowMinimumW())
+        {
+            market.clients.admission.resume();
+        }
+        else if (chain.size() > 1 && 2 == chain.w(chain.size() - 2))
+        {
+            market.clients.admission.pause(node.nanoTime() + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
+        }
     }
 
     /** Stops assigning txids until the hand-over has completed or has been cancelled. */
@@ -320,10 +341,11 @@ final class TermStateMachine
     private int transitionTo(final OwnerState next)
     {
         market.transitionTo(next);
-        node.events.onState(log.marketId(), next, market.problem());
+        node.events.onState(log.marketId(), market.reportedState(), market.problem());
         if (OwnerState.LIVE == next)
         {
-            market.problem("");
+            market.problem(!market.isBelowMinimumW() ? "" : "w.min=2 permits no append until " +
+                market.describeNode(market.term.partnerNodeId()) + " or a follower has become the standby");
             market.clients.incarnations.onLive();
         }
 

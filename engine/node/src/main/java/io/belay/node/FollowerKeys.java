@@ -1,0 +1,80 @@
+package io.belay.node;
+
+import io.belay.node.NodeConfig.NodeAddress;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Reads and validates the settings of a market's followers. */
+final class FollowerKeys
+{
+    private static final String NONE = "none";
+
+    private FollowerKeys()
+    {
+    }
+
+    /**
+     * Returns the ids of the owner, the standby and the followers, or an empty list if there are no followers. The list may name
+     * the owner and the standby too, so that one list of all nodes serves markets with different placements.
+     */
+    static List<Integer> members(
+        final Settings settings,
+        final Map<String, NodeAddress> nodes,
+        final String market,
+        final String owner,
+        final String standby)
+    {
+        final String key = NodeConfig.key(settings, market, NodeConfig.FOLLOWERS);
+        final String value = settings.text(key, "");
+        final List<String> members = new ArrayList<>(List.of(owner, standby));
+        for (final String entry : value.isEmpty() || NONE.equals(value) ? new String[0] : value.split(",", 0))
+        {
+            final String name = entry.strip();
+            if (!nodes.containsKey(name))
+            {
+                throw settings.wrong(key, value,
+                    "names '" + name + "', which is not one of the configured nodes: " + String.join(", ", nodes.keySet()));
+            }
+
+            if (!members.contains(name))
+            {
+                members.add(name);
+            }
+        }
+
+        if (2 == members.size() && !value.isEmpty() && !NONE.equals(value))
+        {
+            settings.warn(key, "has no effect on market '" + market + "': it names only the owner or the standby");
+        }
+
+        return 2 == members.size() ? List.of() : members.stream().map((name) -> nodes.get(name).id()).toList();
+    }
+
+    static int wMin(final Settings settings, final String market, final boolean hasFollowers)
+    {
+        final String key = NodeConfig.key(settings, market, NodeConfig.W_MIN);
+        final int wMin = settings.count(key, "1", 1, 2);
+        if (2 == wMin && !hasFollowers)
+        {
+            settings.warn(key, "stops market '" + market + "' whenever its owner or its standby is down, even for a restart, " +
+                "because it has no follower: add a third node to belay.market.followers, or set w.min=1");
+        }
+
+        return wMin;
+    }
+
+    /** A market with its own {@code w=1} is exempt from the settings for all markets. */
+    static void checkWithoutStandby(final Settings settings, final String market)
+    {
+        settings.text(NodeConfig.key(settings, market, NodeConfig.FOLLOWERS), "");
+        final String key = NodeConfig.key(settings, market, NodeConfig.W_MIN);
+        final boolean isExempt = settings.isSet(NodeConfig.marketKey(market, "w")) &&
+            !settings.isSet(NodeConfig.marketKey(market, NodeConfig.W_MIN));
+        if (2 == settings.count(key, "1", 1, 2) && !isExempt)
+        {
+            throw settings.wrong(key, "2", "cannot be met, because market '" + market + "' has W=1: set w=2, or w.min=1");
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package io.belay.replication.replica;
+
+import io.belay.replication.internal.follower.FollowerProgress;
+import io.belay.replication.internal.follower.FollowerSubscription;
+import io.belay.replication.internal.follower.FollowerTiming;
+import io.belay.replication.log.Notice;
+import io.belay.replication.log.ReplicationException;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.repair.FollowerResponseCode;
+import io.belay.sbe.repair.FollowerResponseDecoder;
+import io.belay.sbe.repair.FollowerState;
+import io.belay.sbe.repair.FollowerStatusEncoder;
+import io.belay.wire.Epoch;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * Decides when this node follows a market, and whom. See engine/docs/design/followers.md.
+ * <p>
+ * Invariant: the journal has one source. Following ends any replication session, and a session that is opened ends the
+ * subscription, whose entries may still be in flight. The fence and the promise behind a read lease are kept in both directions.
+ */
+final class FollowerMarket implements FollowerSubscription
+{
+    private static final long NO_SOURCE = 0;
+    private static final long ANY_EPOCH = Long.MAX_VALUE;
+
+    private final int nodeId;
+    private final ReplicaMarket market;
+    private final SharedMarketStates.SharedState sharedState;
+    private final FollowerProgress progress;
+    private final FollowerLog log;
+    private final FollowerTiming timing;
+    private final BooleanSupplier hasRoom;
+    private final ErrorHandler errorHandler;
+    /** Changes whenever the owner must compare the logs again. Responses to earlier subscriptions are ignored. */
+    private long subscription;
+    private long source = NO_SOURCE;
+    private long commonPosition = -1;
+    private long epochMax = ANY_EPOCH;
+    /** The owner's epoch when the log was found to have diverged. */
+    private long divergedEpoch;
+    private long retryNs;
+    private long heartbeatCount;
+    private long heartbeatNs;
+    private String reportedProblem = "";
+
+    FollowerMarket(
+        final int nodeId,
+        final ReplicaMarket market,
+        final FollowerLog log,
+        final FollowerTiming timing,
+        final BooleanSupplier hasRoom,
+        final long firstSubscription,
+        final ErrorHandler errorHandler)
+    {
+        this.nodeId = nodeId;
+        this.market = market;
+        this.log = log;
+        this.timing = timing;
+        this.hasRoom = hasRoom;
+        this.errorHandler = errorHandler;
+        sharedState = market.sharedState;
+        progress = sharedState.followerProgress();
+        subscription = firstSubscription;
+    }
+
+    void onSessionOpened()
+    {
+        log.acceptLoss(false);
+        progress.onSessionOpened();
+        resubscribe();
+    }
+
+    /** Makes the owner compare the logs again. No entry is stored until it has responded. */
+    void resubscribe()
+    {
+        subscription++;
+        source = NO_SOURCE;
+        commonPosition = -1;
+        epochMax = ANY_EPOCH;
+        progress.onState(FollowerState.WAITING, "");
+    }
+
+    @Override
+    public void encodeStatus(final FollowerStatusEncoder.MarketsEncoder status, final long nowNs)
+    {
+        runTimers(nowNs);
+        status.marketId(market.marketId)
+            .subscription(subscription)
+            .durablePosition(sharedState.durablePosition())
+            .durableTxid(sharedState.durableTxid());
+        log.encodeEpoch(status, epochMax);
+        status.state(progress.state());
+    }
+
+    private void runTimers(final long nowNs)
+    {
+        if (heartbeatCount != sharedState.heartbeatCount())
+        {
+            heartbeatCount = sharedState.heartbeatCount();
+            heartbeatNs = nowNs;
+        }
+
+        final FollowerState state = progress.state();
+        final boolean isLossAccepted = progress.takeLossAcceptance();
+        if (log.hasFailed() || !hasRoom.getAsBoolean())
+        {
+            fail(nowNs);
+        }
+        else if (FollowerState.DIVERGED == state && isLossAccepted)
+        {
+            log.acceptLoss(true);
+            resubscribe();
+        }
+        else if (FollowerState.FAILED == state ? nowNs - retryNs >= 0 :
+            NO_SOURCE != source && FollowerState.DIVERGED != state && nowNs - progress.responseNs() > timing.timeoutNs())
+        {
+            market.sharedStateWriter.setIdle(ReplicaState.IDLE == market.state());
+            resubscribe();
+        }
+    }
+
+    private void fail(final long nowNs)
+    {
+        retryNs = nowNs + timing.retryIntervalNs();
+        progress.onState(FollowerState.FAILED, "the local journal cannot store entries; check this node's disk and errors");
+    }
+
+    @Override
+    public void onResponse(
+        final long fromSource, final int ownerNodeId, final FollowerResponseDecoder.MarketsDecoder response, final long nowNs)
+    {
+        if (response.subscription() != subscription)
+        {
+            return;
+        }
+
+        if (FollowerResponseCode.FOREIGN == response.code())
+        {
+            onForeignOwner(ownerNodeId);
+        }
+        else if (mayFollow(ownerNodeId, response.epoch(), nowNs))
+        {
+            follow(ownerNodeId, response.epoch());
+            progress.onResponse(response.committedPosition(), nowNs);
+            if (FollowerState.DIVERGED == progress.state() ? divergedEpoch != response.epoch() :
+                NO_SOURCE != source && fromSource != source)
+            {
+                resubscribe(); // The status that this owner has compared may predate what another one has sent.
+            }
+            else if (FollowerState.DIVERGED != progress.state() && FollowerState.FAILED != progress.state())
+            {
+                source = fromSource;
+                apply(response, nowNs);
+            }
+        }
+    }
+
+    private void onForeignOwner(final int ownerNodeId)
+    {
+        if (NO_SOURCE == source && ReplicaState.IDLE == market.state())
+        {
+            market.sharedStateWriter.setForeignNodeId(ownerNodeId);
+            progress.onState(FollowerState.FOREIGN, "the local journal belongs to another cluster than the owner's; check the " +
+                "configuration, and empty this node's directory only if its entries are not needed");
+        }
+    }
+
+    /**
+     * A deposed owner may still respond. Its entries are committed too, but it must end neither the session of its successor nor
+     * a term of this node. A session whose owner has given up is recognised by its silence.
+     */
+    private boolean mayFollow(final int ownerNodeId, final long epoch, final long nowNs)
+    {
+        final long established = sharedState.newestEstablished();
+        if (epoch < Math.max(established, sharedState.newestReportedEpoch()) || (sharedState.isOwned() && epoch == established))
+        {
+            return false;
+        }
+
+        final boolean isSilent = heartbeatCount == sharedState.heartbeatCount() && nowNs - heartbeatNs > timing.timeoutNs();
+
+        return ReplicaState.IDLE == market.state() || ownerNodeId == market.ownerNodeId || nodeId == market.ownerNodeId ||
+            epoch > market.sessionEpoch || isSilent;
+    }
+
+    private void follow(final int ownerNodeId, final long epoch)
+    {
+        final boolean isNew = ReplicaState.IDLE != market.state() || ownerNodeId != market.ownerNodeId || sharedState.isIdle();
+        market.beginFollowing(ownerNodeId, epoch);
+        if (isNew)
+        {
+            market.sharedStateWriter.triggerSnapshotRequest(market.history);
+        }
+    }
+
+    private void apply(final FollowerResponseDecoder.MarketsDecoder response, final long nowNs)
+    {
+        switch (response.code())
+        {
+            case STREAMING -> onStreaming(response.commonPosition(), response.sentPosition());
+            case EARLIER_EPOCH ->
+            {
+                resubscribe();
+                epochMax = response.earlierEpoch();
+            }
+            case DELETED -> requestSnapshot(nowNs);
+            case UNREADABLE -> enter(FollowerState.WAITING, "the owner cannot read or send the entries after position " +
+                market.history.lastPosition() + "; this follower continues once the owner has repaired its journal", false);
+            default -> progress.onState(FollowerState.WAITING, "");
+        }
+    }
+
+    private void onStreaming(final long common, final long sentPosition)
+    {
+        if (common != commonPosition)
+        {
+            commonPosition = common;
+            log.beginAfter(common);
+        }
+
+        if (sentPosition > log.verifiedPosition())
+        {
+            resubscribe(); // The last entries were lost.
+        }
+        else if (progress.problem().isEmpty() || log.verifiedPosition() >= progress.ownerCommittedPosition())
+        {
+            onProgress(); // Otherwise the owner is only trying again, and an entry will show whether it has succeeded.
+        }
+    }
+
+    private void requestSnapshot(final long nowNs)
+    {
+        if (FollowerState.AWAITING_SNAPSHOT != progress.state() || nowNs - retryNs >= 0)
+        {
+            retryNs = nowNs + timing.retryIntervalNs();
+            market.sharedStateWriter.triggerSnapshotRequest(market.history);
+            enter(FollowerState.AWAITING_SNAPSHOT, "the owner has deleted the entries after txid " + market.history.lastTxid() +
+                ". This follower continues automatically if it lacks no frame, the market is a plain stream, or a snapshot " +
+                "covers the gap. Otherwise, store a snapshot", true);
+        }
+    }
+
+    @Override
+    public void onEntry(final long fromSource, final DirectBuffer buffer, final int offset, final int length, final long nowNs)
+    {
+        if (fromSource != source || commonPosition < 0 || FollowerState.FAILED == progress.state())
+        {
+            return;
+        }
+
+        switch (log.onEntry(buffer, offset, length))
+        {
+            case STORED -> onProgress();
+            case GAP -> resubscribe();
+            case DIVERGED -> onDiverged();
+            case FAILED -> fail(nowNs);
+        }
+    }
+
+    private void onProgress()
+    {
+        epochMax = log.verifiedPosition() == market.history.lastPosition() ? ANY_EPOCH : epochMax;
+        if (FollowerState.FOLLOWING != progress.state())
+        {
+            market.sharedStateWriter.setSuccessor(Epoch.NONE);
+            progress.onState(FollowerState.FOLLOWING, "");
+        }
+    }
+
+    private void onDiverged()
+    {
+        divergedEpoch = sharedState.newestReportedEpoch();
+        commonPosition = -1;
+        market.sharedStateWriter.setSuccessor(divergedEpoch);
+        enter(FollowerState.DIVERGED, "this node has " + log.describeDivergedEntries() + ", which the owner's log lacks and " +
+            "which may have been acknowledged. They are kept, and the node does not follow. Export them, and then discard them " +
+            "with 'belay rejoin --accept-loss'", false);
+    }
+
+    private void enter(final FollowerState state, final String problem, final boolean isExpected)
+    {
+        progress.onState(state, problem);
+        if (!problem.equals(reportedProblem))
+        {
+            reportedProblem = problem;
+            final String text = "market " + market.name + ": " + problem;
+            errorHandler.onError(isExpected ? new Notice(text) : new ReplicationException(text, null));
+        }
+    }
+}
