@@ -123,7 +123,11 @@ enum Act
     DISTURBED_REPAIR(40, false, (acts) -> acts.network().disturbRepairs(), Mix.REPAIRS::equals),
     /** Without this, the nodes would rarely have many frames in common. */
     HEALED_NODES(8, true, SimActs::repair, Mix.REPAIRS::equals),
-    WRONG_CLOCK(20, true, SimActs::setClockFarOff, Mix::comparesClocks);
+    WRONG_CLOCK(20, true, SimActs::setClockFarOff, Mix::comparesClocks),
+    FOLLOWER_WORK(120, true, SimActs::feedFollowers, Mix::hasFollowers),
+    DISTURBED_FOLLOWER(40, false, (acts) -> acts.network().disturbFollowers(), Mix::hasFollowers),
+    /** Without this, a follower would rarely be current when a replica fails. */
+    HEALED_FOLLOWERS(8, true, SimActs::repair, Mix::hasFollowers);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
@@ -188,7 +192,7 @@ enum Act
         return switch (this)
         {
             case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK,
-                BACKUP_WORK -> true;
+                BACKUP_WORK, FOLLOWER_WORK -> true;
             case STORE_WORK, STORE_USE, SHARD_USE, SHARD_CHANGE, REPAIR, SHARD_REPLICA_START, RUNNER_USE, RUNNER_REPAIR -> true;
             default -> false;
         };

@@ -82,11 +82,18 @@ enum Mix
     /** Like RESTARTS, with nodes that compare their clocks, which jump by up to a year. */
     CLOCKS(2),
     /** Like SHARDS, with clocks as in CLOCKS. Some jumps reach the timestamps of a shard. */
-    SHARDS_CLOCKS(2);
+    SHARDS_CLOCKS(2),
+    /** Like ARBITER, with graceful shutdowns, read leases, a follower for each market, and a minimum W of 2. */
+    FOLLOWERS(3),
+    /** Like RESTARTS, with two followers for each market, one of which is at another site. Markets may run at W=1. */
+    FOLLOWERS_SITES(4),
+    /** Like SNAPSHOTS, with a follower that retention overtakes. */
+    FOLLOWERS_SNAPSHOTS(3);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
-        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner() && REPAIRS != mix && STREAMS != mix).toList();
+        .filter((mix) -> !mix.hasLeases() && !mix.hasRunner() && REPAIRS != mix && STREAMS != mix && !mix.hasFollowers())
+        .toList();
 
     final int nodeCount;
 
@@ -116,7 +123,8 @@ enum Mix
     /** Returns whether the coordinators decide which node of a market may run at W=1. */
     boolean isArbitrated()
     {
-        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this || RUNNER_ARBITER == this;
+        return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this ||
+            RUNNER_ARBITER == this || FOLLOWERS == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
@@ -132,7 +140,8 @@ enum Mix
 
     boolean stopsNodes()
     {
-        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this || comparesClocks();
+        return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this || comparesClocks() ||
+            FOLLOWERS == this || FOLLOWERS_SITES == this;
     }
 
     /** Returns whether there are trading processes that use the production client. */
@@ -165,7 +174,7 @@ enum Mix
     /** Returns whether all markets have read leases, and some faults are aimed at them. */
     boolean disturbsLeases()
     {
-        return LEASES == this || LEASES_ARBITER == this || LEASES_MANUAL == this;
+        return LEASES == this || LEASES_ARBITER == this || LEASES_MANUAL == this || FOLLOWERS == this;
     }
 
     /** Returns whether the first market holds a key-value store. */
@@ -194,7 +203,25 @@ enum Mix
 
     boolean storesSnapshots()
     {
-        return SNAPSHOTS == this || BACKUPS == this || STREAMS == this;
+        return SNAPSHOTS == this || BACKUPS == this || STREAMS == this || FOLLOWERS_SNAPSHOTS == this;
+    }
+
+    /** Returns whether every node keeps every market, as its owner, its standby or a follower. */
+    boolean hasFollowers()
+    {
+        return FOLLOWERS == this || FOLLOWERS_SITES == this || FOLLOWERS_SNAPSHOTS == this;
+    }
+
+    /** Returns the lowest W at which the markets commit. */
+    int wMin()
+    {
+        return FOLLOWERS == this ? 2 : 1;
+    }
+
+    /** Returns the site of a node. */
+    String siteOf(final int nodeId)
+    {
+        return nodeId > SimWorld.GAMMA ? "remote" : "";
     }
 
     /** Returns the default mix of a seed. FILES is excluded because it is slow, and others to keep existing seeds stable. */

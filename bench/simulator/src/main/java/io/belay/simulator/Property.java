@@ -138,6 +138,12 @@ enum Property
     RESTORED("a repair restores what was lost"),
     /** Once all other faults are healed, a damaged file is repaired if the other node has its lost entries. */
     REPAIRED("damage is repaired from the other node"),
+    /** An owner sends a follower only committed frames. */
+    FED("followers receive only committed entries"),
+    /** Once all faults are healed, every follower has the owner's frames, and shows them to its readers. */
+    FOLLOWED("followers catch up once faults are healed"),
+    /** With a minimum W of 2, a frame is acknowledged, reported as committed or delivered only once it has been on two disks. */
+    TWO_DISKS("nothing depends on one disk"),
     /** No agent reaches an impossible state. */
     SANE("no agent reaches an impossible state"),
     /** No {@code assert} statement of the product fails. */

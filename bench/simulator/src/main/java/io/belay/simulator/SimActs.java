@@ -184,6 +184,11 @@ final class SimActs
         }
     }
 
+    void feedFollowers()
+    {
+        anyNode().stepFollowerFeed();
+    }
+
     void moment()
     {
         world.advance(random.nextLong(5_000_000));

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The named channels of the simulated world, and the partitions between its nodes.
@@ -109,6 +110,22 @@ final class SimNetwork
     List<SimReceiver.Lane> repairLanes()
     {
         return lanesToAll(this::repairsTo);
+    }
+
+    SimChannel followerStatusTo(final int nodeId)
+    {
+        return channel("follower status to " + nodeId);
+    }
+
+    SimChannel followerEntriesTo(final int nodeId)
+    {
+        return channel("follower entries to " + nodeId);
+    }
+
+    /** Returns the lanes between followers and owners, in both directions. */
+    List<SimReceiver.Lane> followerLanes()
+    {
+        return Stream.concat(lanesToAll(this::followerStatusTo).stream(), lanesToAll(this::followerEntriesTo).stream()).toList();
     }
 
     /** Returns a channel between file pullers and file servers, also with short messages. */

@@ -126,6 +126,23 @@ final class SimNetworkFaults
         disturbTransfer(random.any(world.network().repairLanes()));
     }
 
+    /** Delays or drops the messages between a follower and an owner, or resets their stream, or blocks it. */
+    void disturbFollowers()
+    {
+        if (random.oneIn(4))
+        {
+            final SimStream stream = random.any(world.network().followerEntriesTo(random.any(world.nodes()).nodeId).sources());
+            if (null != stream)
+            {
+                stream.block(random.nextBoolean());
+            }
+        }
+        else
+        {
+            disturbTransfer(random.any(world.network().followerLanes()));
+        }
+    }
+
     private void disturbTransfer(final SimReceiver.Lane lane)
     {
         if (null == lane || lane.isEnded)
@@ -276,6 +293,8 @@ final class SimNetworkFaults
         world.network().appendLanes().forEach(SimNetworkFaults::heal);
         world.network().snapshotLanes().forEach(SimNetworkFaults::heal);
         world.network().repairLanes().forEach(SimNetworkFaults::heal);
+        world.network().followerLanes().forEach(SimNetworkFaults::heal);
+        world.nodes().forEach((node) -> world.network().followerEntriesTo(node.nodeId).sources().forEach((s) -> s.block(false)));
     }
 
     private static void heal(final SimReceiver.Lane lane)

@@ -21,6 +21,8 @@ import io.belay.replication.Replication;
 import io.belay.replication.ReplicationStreams;
 import io.belay.replication.internal.clock.ClockGuard;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.follower.FollowerStreams;
+import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
@@ -82,6 +84,7 @@ final class SimNode
     private CoordinatorArbiter arbiter;
     private SimSnapshots snapshots;
     private SimRepairs repairs;
+    private FollowerFeedAgent followerFeed;
 
     SimNode(final int nodeId, final SimWorld world, final long nanoOffset)
     {
@@ -171,6 +174,15 @@ final class SimNode
         else if (world.mix().renewsQuietCeilings())
         {
             owner.ceilingRenewalTimer().tick(nanoTime()); // The agent's only duty without snapshots.
+        }
+    }
+
+    void stepFollowerFeed()
+    {
+        if (null != owner && null != followerFeed && world.nowNs() >= pauseEndNs && world.nowNs() >= journalPauseEndNs)
+        {
+            world.tally().steps++;
+            followerFeed.doWork();
         }
     }
 
@@ -312,6 +324,8 @@ final class SimNode
             replicas.put(market.marketId(), views.replica());
         }
 
+        world.nodes().forEach((node) -> replication.site(node.nodeId, world.mix().siteOf(node.nodeId)));
+        followerFeed = replication.enableFollowers(new SimStreams());
         world.leases().onStart(this, replication);
         replication.open();
         if (null != snapshots)
@@ -370,7 +384,7 @@ final class SimNode
     }
 
     /** The node's streams, which let the simulator observe the messages that are sent. */
-    private final class SimStreams implements ReplicationStreams
+    private final class SimStreams implements ReplicationStreams, FollowerStreams
     {
         private final Map<Integer, SimStream> wals = new HashMap<>();
 
@@ -445,6 +459,31 @@ final class SimNode
         public InboundStream snapshotsFromOthers()
         {
             return listen(world.network().snapshotsTo(nodeId), null, SimReceiver.ALL_SOURCES);
+        }
+
+        @Override
+        public OutboundStream statusTo(final int otherNodeId)
+        {
+            return SimNode.this.open(world.network().followerStatusTo(otherNodeId), (message) -> { });
+        }
+
+        @Override
+        public InboundStream statusFromOthers()
+        {
+            return listen(world.network().followerStatusTo(nodeId), null, SimReceiver.ALL_SOURCES);
+        }
+
+        @Override
+        public OutboundStream entriesTo(final int otherNodeId)
+        {
+            return SimNode.this.open(
+                world.network().followerEntriesTo(otherNodeId), (message) -> SimFollowers.onSent(world, SimNode.this, message));
+        }
+
+        @Override
+        public InboundStream entriesFromOthers()
+        {
+            return listen(world.network().followerEntriesTo(nodeId), null, SimReceiver.ALL_SOURCES);
         }
 
         @Override

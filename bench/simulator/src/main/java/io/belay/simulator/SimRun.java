@@ -252,6 +252,7 @@ final class SimRun
         appendAgain();
         List.copyOf(world.traders()).forEach(SimTrader::checkHealed);
         world.ledger().markets().forEach(this::checkJournals);
+        SimFollowers.checkCaughtUp(world);
     }
 
     private boolean areAllLive()

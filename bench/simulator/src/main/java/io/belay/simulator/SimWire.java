@@ -256,6 +256,7 @@ final class SimWire
                 committed.size() + " is the last txid on W disks");
         if (txid > 0)
         {
+            SimFollowers.checkDisks(market, committed.get((int)txid - 1), () -> node + " reports it as committed" + where);
             world.leases().onObserved(market.definition.marketId(), committed.get((int)txid - 1).position);
         }
     }
@@ -273,6 +274,8 @@ final class SimWire
         Property.S2.check(frame.txid <= committed.size(), () -> frame + " is acknowledged, but was never on all disks");
         Property.S1.check(committed.get((int)frame.txid - 1) == frame,
             () -> frame + " is acknowledged, but a different frame was committed: " + committed.get((int)frame.txid - 1));
+        Property.TWO_DISKS.check(w >= market.definition.wMin(), () -> frame + " is acknowledged at W=" + w);
+        SimFollowers.checkDisks(market, frame, () -> owner + " acknowledges it");
         world.leases().onObserved(frame.marketId, frame.position);
     }
 }

@@ -124,7 +124,8 @@ final class SimWorld implements AutoCloseable
         final boolean degrades = mix.isOperated() && 2 == w && (mix.isArbitrated() || random.nextBoolean());
         markets.add(new MarketDefinition(
             name, MarketId.of(name), ownerNodeId, standbyNodeId, w, degrades ? DEGRADE_NS : 0,
-            mix.failsOver() ? FAILOVER_NS : 0, mix.replacesStandbys() ? REPLACE_NS : 0));
+            mix.failsOver() ? FAILOVER_NS : 0, mix.replacesStandbys() ? REPLACE_NS : 0,
+            mix.hasFollowers() ? IntStream.rangeClosed(1, mix.nodeCount).boxed().toList() : List.of(), mix.wMin()));
     }
 
     long seed()
@@ -443,6 +444,7 @@ final class SimWorld implements AutoCloseable
             node.stepOwner();
             node.stepJournal();
             node.stepSnapshots();
+            node.stepFollowerFeed();
         }
 
         traders.forEach(SimTrader::step);
