@@ -308,9 +308,10 @@ public final class ReplicaMarket
      */
     public long committedTxid()
     {
-        final long fromOwner = ReplicaState.MATCHED == state ? ownerCommittedTxid : null == follower ? 0 : confirmedCommittedTxid;
+        final long fromOwner = ReplicaState.MATCHED == state ? ownerCommittedTxid : 0;
+        final long asFollower = null == follower ? 0 : confirmedCommittedTxid;
 
-        return Math.min(Math.max(fromOwner, history.committedTxid()), history.lastTxid());
+        return Math.min(Math.max(Math.max(fromOwner, asFollower), history.committedTxid()), history.lastTxid());
     }
 
     /** Lists the objects on the append path; see {@link io.belay.journal.HeapLayout}. */
