@@ -38,6 +38,14 @@ data:
     belay.market.standby.lost=ARBITER
     belay.market.degrade.after=500ms
 
+    # For a third node, as a follower, so that every acknowledged append is on two disks. Also change node.yaml and
+    # admin/update-policy.yaml where they say so. For a running cluster, follow the order in manual/guides/followers.md.
+    #belay.node.node-2.id=3
+    #belay.node.node-2.endpoint=node-2.node.belay.svc.cluster.local:20123
+    #belay.node.node-2.clients=node-2.node.belay.svc.cluster.local:20125
+    #belay.market.followers=node-0,node-1,node-2
+    #belay.market.w.min=2
+
     # Without this setting, no journal file is ever deleted. Keep the limit well below the volume's size, and store snapshots.
     #belay.journal.retention.bytes=80g
 
@@ -46,7 +54,7 @@ data:
     #belay.files.s3.keys.file=/run/belay/s3-keys
 
     # For the Redis gateways in redis/gateway.yaml: a key-value store, whose market must also be listed in belay.markets, and the
-    # markets that they expose as streams.
+    # markets that they expose as streams. Add the addresses of a third node in the same way.
     #belay.kv.risk.markets=limits
     #belay.node.node-0.kv=node-0.node.belay.svc.cluster.local:20130
     #belay.node.node-1.kv=node-1.node.belay.svc.cluster.local:20130

@@ -35,6 +35,7 @@ metadata:
   namespace: belay
 spec:
   serviceName: node
+  # Set 3 for the follower in config.yaml.
   replicas: 2
   # With OrderedReady, the first pod would wait forever for its standby. With Parallel, a rolling update needs
   # admin/update-policy.yaml.

@@ -32,6 +32,7 @@ spec:
         !has(params.endpoints) || params.endpoints == null ? 0 : params.endpoints.filter(e,
         e.targetRef.name != oldObject.metadata.name && e.conditions.serving && !e.conditions.terminating).size()
   validations:
+    # With three nodes, change the 1 to 2: a market with w.min=2 needs both other nodes.
     - expression: "variables.othersReady >= (oldObject.spec.subdomain == 'node' ? 1 : 2)"
       message: >-
         the update waits until the other pods of this StatefulSet are ready. If one of them needs the update to become ready,

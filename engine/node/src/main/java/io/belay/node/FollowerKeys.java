@@ -1,12 +1,14 @@
 package io.belay.node;
 
 import io.belay.node.NodeConfig.NodeAddress;
+import io.belay.replication.MarketDefinition;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Reads and validates the settings of a market's followers. */
+/** Reads and validates the settings of followers and sites. */
 final class FollowerKeys
 {
     private static final String NONE = "none";
@@ -63,6 +65,37 @@ final class FollowerKeys
         }
 
         return wMin;
+    }
+
+    static String site(final Settings settings, final String node)
+    {
+        final String key = "belay.node." + node + ".site";
+        final String site = settings.text(key, "");
+        if (!site.isEmpty() && !NodeConfig.isNodeName(site))
+        {
+            throw settings.wrong(key, site, "is not a name of 1 to 64 ASCII letters, digits, dots, underscores or hyphens");
+        }
+
+        return site;
+    }
+
+    /** Warns if a market has followers, but none of them would replace a lost standby automatically. */
+    static void checkReplacement(
+        final Settings settings, final Collection<NodeAddress> nodes, final NodeAddress owner, final MarketDefinition market)
+    {
+        final boolean hasLocalFollower = nodes.stream().anyMatch((node) -> market.memberNodeIds().contains(node.id()) &&
+            node.id() != owner.id() && node.id() != market.standbyNodeId() && node.site().equals(owner.site()));
+        if (hasLocalFollower && !market.degrades())
+        {
+            settings.warn(NodeConfig.key(settings, market.name(), NodeConfig.FOLLOWERS), "cannot replace a dead standby of " +
+                "market '" + market.name() + "', which then stops: add coordinators, and set belay.market.standby.lost=ARBITER");
+        }
+        else if (!hasLocalFollower && market.hasFollowers() && market.wMin() > 1)
+        {
+            settings.warn(NodeConfig.key(settings, market.name(), NodeConfig.W_MIN), "stops market '" + market.name() +
+                "' whenever its owner or its standby is down, because it has no follower at the site of its owner " +
+                owner.name() + ": add one there, correct belay.node.NAME.site, or set w.min=1");
+        }
     }
 
     /** A market with its own {@code w=1} is exempt from the settings for all markets. */

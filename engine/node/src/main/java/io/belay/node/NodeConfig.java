@@ -743,8 +743,7 @@ public record NodeConfig(
                 }
             }
 
-            final String site = settings.text("belay.node." + name + ".site", "");
-            nodes.put(name, new NodeAddress(name, id, endpoint, clientsOf(settings, name), site));
+            nodes.put(name, new NodeAddress(name, id, endpoint, clientsOf(settings, name), FollowerKeys.site(settings, name)));
         }
 
         if (nodes.isEmpty())
@@ -870,11 +869,14 @@ public record NodeConfig(
         final boolean isArbitrated = StandbyLost.ARBITER == standbyLost(settings, name);
         final List<Integer> members = FollowerKeys.members(settings, nodes, name, owner, standby);
 
-        return new MarketDefinition(
+        final MarketDefinition market = new MarketDefinition(
             name, id, nodes.get(owner).id(), nodes.get(standby).id(), 2, degradeAfterNs(settings, name),
             settings.durationNs(key(settings, name, FAILOVER_AFTER), isArbitrated ? "500ms" : "0s", 0, HOUR_NS),
             settings.durationNs(key(settings, name, REPLACE_AFTER), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX),
             members, FollowerKeys.wMin(settings, name, !members.isEmpty()));
+        FollowerKeys.checkReplacement(settings, nodes.values(), nodes.get(owner), market);
+
+        return market;
     }
 
     private static StandbyLost standbyLost(final Settings settings, final String name)

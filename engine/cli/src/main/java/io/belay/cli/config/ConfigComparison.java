@@ -59,10 +59,11 @@ public final class ConfigComparison
             return markets.values().stream().filter((market) -> !other.markets.containsKey(market.name())).toList();
         }
 
-        boolean isOwnerOrStandbyOf(final MarketDefinition market)
+        boolean stores(final MarketDefinition market)
         {
             return nodes.stream().map((node) -> node.config().self().id())
-                .anyMatch((id) -> id == market.ownerNodeId() || id == market.standbyNodeId());
+                .anyMatch((id) -> id == market.ownerNodeId() || id == market.standbyNodeId() ||
+                    market.memberNodeIds().contains(id));
         }
     }
 
@@ -126,7 +127,7 @@ public final class ConfigComparison
         }
     }
 
-    /** Compares the market lists. A node may omit a market only if it is neither its owner nor its standby. */
+    /** Compares the market lists. A node may omit a market only if it is not its owner, its standby or a follower. */
     private void compareMarketNames()
     {
         final List<MarketDefinition> onlyInFirst = first.marketsMissingFrom(second);
@@ -135,8 +136,8 @@ public final class ConfigComparison
         {
             found.add(new Difference(EffectiveSettings.MARKET_NAMES, describeExtraMarkets(onlyInFirst),
                 describeExtraMarkets(onlyInSecond),
-                onlyInFirst.stream().anyMatch(second::isOwnerOrStandbyOf) ||
-                onlyInSecond.stream().anyMatch(first::isOwnerOrStandbyOf)));
+                onlyInFirst.stream().anyMatch(second::stores) ||
+                onlyInSecond.stream().anyMatch(first::stores)));
         }
     }
 

@@ -11,6 +11,7 @@ import io.belay.node.Settings;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.internal.MachineService;
+import io.belay.replication.MarketDefinition;
 import io.belay.transport.internal.DevLookup;
 import org.agrona.IoUtil;
 
@@ -189,12 +190,23 @@ final class DevCluster
         return markets;
     }
 
-    /** Returns whether every market accepts appends, with its configured number of replicas. */
+    /** Returns whether every market accepts appends, with its configured number of replicas, and its followers are ready. */
     boolean isHealthy()
     {
         final Map<String, NodeStatus.Market> live = liveMarkets();
 
         return firstNode().markets().stream()
-            .allMatch((each) -> live.containsKey(each.name()) && live.get(each.name()).w() >= each.w());
+            .allMatch((each) -> live.containsKey(each.name()) && live.get(each.name()).w() >= each.w()) &&
+            plans.stream().allMatch((plan) -> isFollowing(plan.node()));
+    }
+
+    /** Returns whether a node is well in each market of which it can be a follower. */
+    private boolean isFollowing(final NodeConfig node)
+    {
+        final List<String> followed = node.markets().stream().filter((each) -> each.memberNodeIds().contains(node.self().id()))
+            .map(MarketDefinition::name).toList();
+
+        return followed.isEmpty() || statusOf(node.self().name()).filter((status) ->
+            status.markets().stream().allMatch((market) -> market.isWell() || !followed.contains(market.name()))).isPresent();
     }
 }

@@ -55,7 +55,8 @@ public final class DevCommand implements Callable<Integer>
     private Path directory = DevLookup.stateDirectory().resolve("dev");
 
     @Option(names = "--nodes", paramLabel = "2|3",
-        description = "Number of nodes of a new cluster. Three have coordinators, and survive the loss of any node (default: 2).")
+        description = "Number of nodes of a new cluster. Three have coordinators and a follower, and return to W=2 after the " +
+            "loss of any node (default: 2).")
     private Integer nodeCount;
 
     @Option(names = "--port", paramLabel = "PORT",

@@ -28,6 +28,8 @@ import java.util.function.BooleanSupplier;
 abstract class DevNodeCommand implements Callable<Integer>
 {
     private static final long TIMEOUT_S = 60;
+    /** Two of three nodes recover a market within this time, unless only the third has all its entries. */
+    private static final long RECOVERY_S = 15;
 
     @Parameters(paramLabel = "NODE", description = "The node, such as alpha.")
     String node;
@@ -68,7 +70,7 @@ abstract class DevNodeCommand implements Callable<Integer>
         for (final MarketDefinition definition : cluster.firstNode().markets())
         {
             final NodeStatus.Market market = live.get(definition.name());
-            out.println(definition.name() + ": " + (null != market ? "owner " + market.owner() + ", W=" + market.w() :
+            out.println(definition.name() + ": " + (null != market ? describe(definition, market) :
                 "accepts no appends" +
                     (killedNodes().isEmpty() ? "" : " until you start " + String.join(" and ", killedNodes()))));
         }
@@ -81,6 +83,13 @@ abstract class DevNodeCommand implements Callable<Integer>
         out.flush();
     }
 
+    private static String describe(final MarketDefinition definition, final NodeStatus.Market market)
+    {
+        final boolean showsStandby = definition.hasFollowers() && 2 == market.w();
+
+        return "owner " + market.owner() + (showsStandby ? ", standby " + market.standby() : "") + ", W=" + market.w();
+    }
+
     final List<String> killedNodes()
     {
         return cluster.nodes().stream().filter((each) -> Files.exists(cluster.killMarker(each))).toList();
@@ -88,7 +97,12 @@ abstract class DevNodeCommand implements Callable<Integer>
 
     static boolean await(final BooleanSupplier condition)
     {
-        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
+        return await(TIMEOUT_S, condition);
+    }
+
+    static boolean await(final long timeoutS, final BooleanSupplier condition)
+    {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutS);
         while (!condition.getAsBoolean())
         {
             if (System.nanoTime() - deadlineNs > 0)
@@ -143,9 +157,15 @@ abstract class DevNodeCommand implements Callable<Integer>
             Files.deleteIfExists(cluster.killMarker(node));
             final ServiceProbe services = new ServiceProbe(node, Path.of(cluster.driverDirectory()));
 
-            return await(() -> cluster.statusOf(node).isPresent() &&
+            final boolean isInTime = await(() -> cluster.statusOf(node).isPresent() &&
                 services.problems(cluster.firstNode().services()).isEmpty() &&
                 (!killedNodes().isEmpty() || cluster.isHealthy()));
+            if (isInTime && 1 == killedNodes().size() && null != cluster.firstNode().group())
+            {
+                await(RECOVERY_S, () -> cluster.liveMarkets().size() == cluster.firstNode().markets().size());
+            }
+
+            return isInTime;
         }
     }
 }

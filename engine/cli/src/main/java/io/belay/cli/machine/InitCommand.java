@@ -30,10 +30,11 @@ import java.util.concurrent.Callable;
         "Writes the files belay.properties and secret, for encryption and automatic failover, and prints firewall rules. Run " +
             "it once, copy both files to every machine, and run 'belay up' there. No file is ever overwritten.",
         "",
-        "The first node owns the markets, the second is their standby, and further nodes are spares. With three or more " +
-            "machines, three of them run coordinators, so that the markets survive the loss of any one machine.",
+        "The first node owns the markets, and the second is their standby. Further nodes are followers, with which every " +
+            "acknowledged append is on two disks, even after a failure (w.min=2). With three or more machines, three of them " +
+            "run coordinators, so that the markets survive the loss of any one machine.",
         "",
-        "Example: belay init alpha=10.0.0.7 beta=10.0.0.8 --backup s3://bucket/belay"},
+        "Example: belay init alpha=10.0.0.7 beta=10.0.0.8 gamma=10.0.0.9"},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the files were written",

@@ -92,5 +92,12 @@ record Site(List<SiteMachine> nodes, List<SiteMachine> coordinatorsOnly)
                 .set("belay.market.standby.lost", "ARBITER");
         }
         text.set("belay.market.failover.after", failoverAfter);
+        if (nodes.size() > 2)
+        {
+            text.section("A node that is neither the owner nor the standby is a follower, and replaces a lost standby.",
+                "With w.min=2, nothing is acknowledged from one disk, so a market needs two running nodes.")
+                .set("belay.market.followers", nodes.stream().map(SiteMachine::name).collect(Collectors.joining(",")))
+                .set("belay.market.w.min", "2");
+        }
     }
 }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class InitCommandTest
@@ -62,6 +63,7 @@ class InitCommandTest
         a=192.0.2.1:65500 b=192.0.2.2        | choose one from 1024
         PAIR --shards 2                      | needs --store
         PAIR --backup backups                | absolute path
+        PAIR -Dbelay.node.beta.site=a,b      | is not a name
         PAIR --markets A,A                   | belay.markets
         PAIR -Dbelay.journal.retension.age=1 | belay.journal.retention.age
         """)
@@ -110,10 +112,70 @@ class InitCommandTest
 
         assertEquals(List.of("a", "b"), nodesIn(directory).stream().map((node) -> node.config().coordinator().name()).toList());
         assertTrue(nodesIn(directory).get(0).config().markets().get(0).degrades());
+        assertEquals(1, nodesIn(directory).get(0).config().markets().get(0).wMin());
         assertTrue(run.out().contains("# On b:\n     iif lo accept\n     ct state established,related accept\n" +
             "     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-advert } accept\n" +
             "     ip6 saddr 2001:db8::1 udp dport { 20123, 20125, 20130, 20132, 20133, " +
             "20134, 20135, 20136, 20126, 20143-20642 } accept\n"), run::out);
+    }
+
+    @Test
+    void shouldGiveEveryMarketOfThreeNodesAFollowerAndTwoDisks()
+    {
+        final CommandRun run =
+            init(directory, PAIR + " gamma=192.0.2.3 --store risk --shards 2 --files --redis -Dbelay.market.risk-2.owner=gamma");
+
+        assertEquals("", run.err());
+        for (final ConfiguredNode node : nodesIn(directory))
+        {
+            assertEquals(node.name(), node.config().coordinator().name());
+            assertTrue(node.config().services().containsAll(List.of("files", "kv", "serve", "redis")), node::name);
+            assertEquals(5, node.config().markets().stream().filter((market) ->
+                3 == market.memberNodeIds().size() && 2 == market.wMin() && market.degrades() && market.failoverAfterNs() > 0)
+                .count());
+        }
+        assertTrue(run.out().split("# On gamma:", -1)[1].contains("ip saddr 192.0.2.2 udp dport { 20123, 20125,"), run::out);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        -Dbelay.node.gamma.site=west     | no follower at the site of its owner alpha
+        -Dbelay.market.followers=none    | because it has no follower
+        -Dbelay.market.standby.lost=STOP | cannot replace a dead standby of market 'BTC-USD'
+        """)
+    void shouldWarnIfNoFollowerWouldReplaceTheStandby(final String setting, final String warning)
+    {
+        final CommandRun run = init(directory, PAIR + " gamma=192.0.2.3 " + setting);
+
+        assertEquals(0, run.code(), run::err);
+        assertTrue(run.err().contains(warning), run::err);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"belay.market.followers=none", "belay.market.w.min=1", "belay.node.gamma.site=west"})
+    void shouldNoticeMachinesThatDisagreeOnFollowers(final String setting)
+    {
+        final Path first = directory.resolve("first");
+        final Path second = directory.resolve("second");
+        init(first, PAIR + " gamma=192.0.2.3");
+        init(second, PAIR + " gamma=192.0.2.3 -D" + setting);
+        final CommandRun run = CommandRun.of("config", "check", first + "/belay.properties", second + "/belay.properties");
+
+        assertEquals(1, run.code(), run::toString);
+        assertTrue(run.out().contains(setting.replaceFirst("=.*", " MUST AGREE")), run::out);
+        assertNotEquals(ConfiguredNode.settingDigests(nodesIn(first).get(0).config()),
+            ConfiguredNode.settingDigests(nodesIn(second).get(0).config()));
+    }
+
+    @Test
+    void shouldNoticeAFollowerThatLacksAMarket()
+    {
+        init(directory.resolve("first"), PAIR + " gamma=192.0.2.3 -Dbelay.node=alpha");
+        init(directory.resolve("second"), PAIR + " gamma=192.0.2.3 -Dbelay.node=gamma --markets BTC-USD");
+        final CommandRun run =
+            CommandRun.of("config", "check", directory + "/first/belay.properties", directory + "/second/belay.properties");
+
+        assertTrue(run.out().contains("belay.markets MUST AGREE"), run::toString);
     }
 
     @Test

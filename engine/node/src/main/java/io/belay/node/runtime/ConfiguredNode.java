@@ -92,6 +92,12 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             "belay.markets", digest(config.markets().stream().map(MarketDefinition::name)),
             "belay.market.*", digest(config.markets().stream().map((market) -> market.name() + ' ' + market.ownerNodeId() + ' ' +
                 market.standbyNodeId() + ' ' + market.degrades() + ' ' + (0 != market.failoverAfterNs()))),
+            "belay.market.followers", digest(config.markets().stream().flatMap((market) ->
+                market.memberNodeIds().stream().map((id) -> market.name() + ' ' + id))),
+            "belay.market.w.min", digest(config.markets().stream().filter((market) -> market.wMin() > 1)
+                .map(MarketDefinition::name)),
+            "belay.node.*.site", digest(config.nodes().values().stream().filter((node) -> !node.site().isEmpty())
+                .map((node) -> node.name() + ' ' + node.site())),
             "belay.kv.*.markets", digest(config.leaseReads().keySet().stream()),
             "belay.frame.length.max", Integer.toString(config.frameLengthMax()),
             CoordinatorConfig.MEMBERS, digest(Stream.ofNullable(config.group()).map(GroupMembers::endpoints)));
