@@ -209,6 +209,21 @@ class KubernetesTest
         }
     }
 
+    @Test
+    void shouldConfigureAThirdNodeAsAFollower() throws IOException
+    {
+        final Path file = Files.writeString(folder.resolve("three.properties"),
+            manifests.named(ConfigMap.class, "belay").getData().get("belay.properties")
+                .replaceAll("(?m)^#(belay\\.(node\\.node-2|market)\\.)", "$1"));
+        final Settings settings =
+            Settings.load(List.of(file), Map.of("BELAY_NODE", "node-2", "BELAY_DIR", "/none"), new Properties());
+        final NodeConfig config = NodeConfig.from(settings);
+
+        assertEquals(host("node", 2) + ":20123", config.self().endpoint());
+        assertTrue(config.markets().stream().allMatch((market) -> market.hasFollowers() && 2 == market.wMin()));
+        assertEquals(List.of(), settings.warnings());
+    }
+
     /** Returns the settings of the role's container in that pod. */
     private Settings settings(final String role, final int index) throws IOException
     {

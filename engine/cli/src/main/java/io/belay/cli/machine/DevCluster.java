@@ -200,7 +200,7 @@ final class DevCluster
             plans.stream().allMatch((plan) -> isFollowing(plan.node()));
     }
 
-    /** Returns whether a node is well in each market of which it can be a follower. */
+    /** Returns whether a node is healthy in each market of which it can be a follower. */
     private boolean isFollowing(final NodeConfig node)
     {
         final List<String> followed = node.markets().stream().filter((each) -> each.memberNodeIds().contains(node.self().id()))

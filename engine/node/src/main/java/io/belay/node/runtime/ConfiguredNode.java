@@ -92,8 +92,8 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             "belay.markets", digest(config.markets().stream().map(MarketDefinition::name)),
             "belay.market.*", digest(config.markets().stream().map((market) -> market.name() + ' ' + market.ownerNodeId() + ' ' +
                 market.standbyNodeId() + ' ' + market.degrades() + ' ' + (0 != market.failoverAfterNs()))),
-            "belay.market.followers", digest(config.markets().stream().flatMap((market) ->
-                market.memberNodeIds().stream().map((id) -> market.name() + ' ' + id))),
+            "belay.market.followers", digest(config.markets().stream().filter(MarketDefinition::hasFollowers)
+                .map((market) -> market.name() + ' ' + market.memberNodeIds().stream().sorted().toList())),
             "belay.market.w.min", digest(config.markets().stream().filter((market) -> market.wMin() > 1)
                 .map(MarketDefinition::name)),
             "belay.node.*.site", digest(config.nodes().values().stream().filter((node) -> !node.site().isEmpty())
@@ -200,7 +200,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             NodeConfig.FOLLOWERS, market.memberNodeIds().stream()
                 .filter((id) -> id != market.ownerNodeId() && id != market.standbyNodeId())
                 .map(this::nameOf).sorted().collect(Collectors.joining(",")),
-            NodeConfig.W_MIN, 1 == market.wMin() ? "" : Integer.toString(market.wMin()));
+            NodeConfig.W_MIN, hasStandby ? Integer.toString(market.wMin()) : "");
     }
 
     private String nameOf(final int id)
