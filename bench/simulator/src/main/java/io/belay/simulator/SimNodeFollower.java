@@ -97,6 +97,12 @@ final class SimNodeFollower implements NodeFollower
     }
 
     @Override
+    public boolean isAtFollower()
+    {
+        return node.isRunning() && node.replicas.get(marketId).followerProgress().isFollower();
+    }
+
+    @Override
     public long leasedPosition()
     {
         attach(); // If the node is down, the lease of its last process is still readable.

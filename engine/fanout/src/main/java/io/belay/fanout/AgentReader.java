@@ -80,6 +80,12 @@ public final class AgentReader implements NodeFollower
     }
 
     @Override
+    public boolean isAtFollower()
+    {
+        return frames.isAtFollower();
+    }
+
+    @Override
     public long leasedPosition()
     {
         return frames.leasedPosition();

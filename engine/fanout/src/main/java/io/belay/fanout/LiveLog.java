@@ -37,8 +37,8 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * is the offset of the first one, or 0 if the node's version has no leases. Readers of those versions locate the ring from the
  * end of the file, and so are not affected.
  * <p>
- * One byte per market follows the leases, and is 1 while the node receives the market's new frames. The int32 at offset 36 is
- * the offset of the first byte, or 0 if the writer does not maintain them.
+ * One byte per market follows the leases. Its bit 0 is set while the node receives the market's new frames, and bit 1 while the
+ * node is a follower. The int32 at offset 36 is the offset of the first byte, or 0 if the writer does not maintain them.
  * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
@@ -64,6 +64,8 @@ final class LiveLog
     private static final int LEASES_OFFSET = 28;
     private static final int REPAIRS_OFFSET = 32;
     private static final int RECEIVING_OFFSET = 36;
+    private static final int RECEIVING_BIT = 1;
+    private static final int FOLLOWER_BIT = 2;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
     private static final int APPENDED_OFFSET = 64;
     private static final int HEARTBEAT_OFFSET = 128;
@@ -283,11 +285,12 @@ final class LiveLog
         buffer.putInt(RECEIVING_OFFSET, row(marketCount()) + marketCount() * ReadLease.LENGTH, LITTLE_ENDIAN);
     }
 
-    void stale(final int index, final boolean isStale)
+    void state(final int index, final boolean isStale, final boolean isFollower)
     {
-        if (isStale != isStale(index))
+        if (isStale != isStale(index) || isFollower != isFollower(index))
         {
-            buffer.putByteVolatile(buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN) + index, (byte)(isStale ? 0 : 1));
+            buffer.putByteVolatile(buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN) + index,
+                (byte)((isStale ? 0 : RECEIVING_BIT) | (isFollower ? FOLLOWER_BIT : 0)));
         }
     }
 
@@ -295,7 +298,14 @@ final class LiveLog
     {
         final int first = buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN);
 
-        return 0 != first && 0 == buffer.getByteVolatile(first + index);
+        return 0 != first && 0 == (buffer.getByteVolatile(first + index) & RECEIVING_BIT);
+    }
+
+    boolean isFollower(final int index)
+    {
+        final int first = buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN);
+
+        return 0 != first && 0 != (buffer.getByteVolatile(first + index) & FOLLOWER_BIT);
     }
 
     void announceRepairs()

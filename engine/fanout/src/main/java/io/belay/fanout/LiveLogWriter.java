@@ -160,12 +160,15 @@ public final class LiveLogWriter implements EntryHandler
         }
     }
 
-    /** Returns an action that publishes whether the market in a row is stale. Call this for all rows before {@link #open}. */
-    public Runnable stalenessPublisher(final int index, final BooleanSupplier isStale)
+    /**
+     * Returns an action that publishes whether the market in a row is stale, and whether the node is its follower. Call this for
+     * all rows before {@link #open}.
+     */
+    public Runnable stalenessPublisher(final int index, final BooleanSupplier isStale, final BooleanSupplier isFollower)
     {
         log.enableStaleness();
 
-        return () -> log.stale(index, isStale.getAsBoolean());
+        return () -> log.state(index, isStale.getAsBoolean(), isFollower.getAsBoolean());
     }
 
     /** Tells readers to report damage, and to wait for its repair. */

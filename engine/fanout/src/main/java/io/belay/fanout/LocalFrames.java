@@ -307,6 +307,20 @@ final class LocalFrames implements FrameSource
         return null != log && log.isBehind();
     }
 
+    /** Returns whether the node is a follower of one of the markets. */
+    boolean isAtFollower()
+    {
+        for (int i = 0; null != log && i < live.marketCount(); i++)
+        {
+            if (live.isFollower(i) && frames.follows(live.marketId(live.row(i))))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /** Returns the maximum time in nanoseconds that a caller with its own sleeper may sleep. */
     long maxSleepNs()
     {

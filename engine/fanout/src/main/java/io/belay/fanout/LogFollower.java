@@ -101,6 +101,12 @@ public final class LogFollower implements AutoCloseable
         return isOwner;
     }
 
+    /** See {@link NodeFollower#isAtFollower}. */
+    public boolean isAtFollower()
+    {
+        return null != reader && reader.isAtFollower();
+    }
+
     /** Returns the time since the reader was last at the head of the log. */
     public long lagNs(final long nowNs)
     {

@@ -51,6 +51,12 @@ public interface NodeFollower extends AutoCloseable
      */
     boolean isAtOwner();
 
+    /** Returns whether the node is known to be a follower of one of the markets, which cannot take that market over. */
+    default boolean isAtFollower()
+    {
+        return false;
+    }
+
     /**
      * Returns a log position that covers every frame that any process could have observed as committed before this call, as a
      * durable append or through a reader at any node. A read that arrived before this call is linearizable if it is answered once

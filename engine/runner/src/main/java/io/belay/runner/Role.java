@@ -9,7 +9,7 @@ public enum Role
 {
     /** The replica has not yet reached the end of the log since it started. */
     RECOVERING,
-    /** The replica follows the log, stores snapshots, and is ready to become the primary. */
+    /** The replica follows the log, and is ready to become the primary. It stores snapshots, unless its node is a follower. */
     STANDBY,
     /** The replica's node owns the market, and the replica has applied the whole log. It sends the replies and the outputs. */
     PRIMARY,

@@ -418,7 +418,8 @@ final class RunnerCycle implements FrameApplier.Listener
         if (!config.isReadOnly && !isResigning)
         {
             takeover.doWork(Role.STANDBY == role && follower.hasNode() && follower.hasCaughtUp() && !follower.isOwner() &&
-                follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged(), state.hasResigned, nowNs);
+                follower.lagNs(nowNs) < PERIODIC_TASKS_NS * 10 && !applier.divergence().hasDiverged() &&
+                !follower.isAtFollower(), state.hasResigned, nowNs);
 
             scheduleSnapshots();
         }
@@ -431,7 +432,10 @@ final class RunnerCycle implements FrameApplier.Listener
         final boolean isBetweenOwnTerms = Role.STANDBY == role && instance == state.termInstance;
         // While the journal is full, the replica beside the owner cannot even begin its term.
         final boolean isJournalFull = isLogUsed && log.lastError().contains(JOURNAL_FULL);
-        snapshots.doWork(isBetweenOwnTerms || isJournalFull ? Role.PRIMARY : role, isJournalFull, nowNs);
+        // A replica beside a follower would only pause together with the standby's, and store the same snapshot again.
+        final Role duty = Role.STANDBY == role && follower.isAtFollower() ? Role.READ_ONLY :
+            isBetweenOwnTerms || isJournalFull ? Role.PRIMARY : role;
+        snapshots.doWork(duty, isJournalFull, nowNs);
         if (Role.PRIMARY == role && snapshots.takeNeedsHash(nowNs))
         {
             duties.requestHash();

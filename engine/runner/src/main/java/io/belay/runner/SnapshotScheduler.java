@@ -140,7 +140,7 @@ final class SnapshotScheduler
         {
             take(Role.STANDBY == role && requests.isEmpty());
         }
-        else if (!isDue(nowNs) && !isUrgent && (0 != newestTxid() || Role.PRIMARY != role))
+        else if (Role.READ_ONLY == role || (!isDue(nowNs) && !isUrgent && (0 != newestTxid() || Role.PRIMARY != role)))
         {
             problem = "";
         }
@@ -167,7 +167,7 @@ final class SnapshotScheduler
 
     private boolean isOwnTask(final Role role, final boolean isUrgent, final long nowNs)
     {
-        if (divergence.hasDiverged() || state.txid == newestTxid())
+        if (Role.READ_ONLY == role || divergence.hasDiverged() || state.txid == newestTxid())
         {
             return false;
         }

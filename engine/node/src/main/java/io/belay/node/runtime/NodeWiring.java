@@ -54,9 +54,11 @@ import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
+import io.belay.replication.ReplicaView;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.clock.ClockGuard;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.log.LocalDiskMonitor;
 import io.belay.replication.log.OwnerConfig;
@@ -532,11 +534,23 @@ public final class NodeWiring implements AutoCloseable
             marketGauges.put(market.marketId(), gauge);
             events.add(role.configured(), views.owner());
             ownerGauges.add(() -> gauge.refreshOwner(ownerTotals));
-            ownerGauges.add(live.stalenessPublisher(row++, gauge::isStale));
+            ownerGauges.add(stalenessPublisher(row++, gauge, views));
             journalGauges.add(() -> gauge.refreshReplica(ownerLiveness));
         }
 
         return table;
+    }
+
+    private Runnable stalenessPublisher(final int row, final MarketGauges gauge, final Replication.Views views)
+    {
+        final FollowerProgress progress = views.replica().followerProgress();
+        final long rotationNs = config.markets().size() / ReplicaView.HEARTBEAT_MARKETS_MAX * config.heartbeatIntervalNs();
+        final FollowerStaleness follower = new FollowerStaleness(progress, config.replicaTimeoutNs() + 2 * rotationNs);
+
+        return live.stalenessPublisher(row,
+            () -> progress.isFollower() ? follower.isStale(views.replica().durablePosition(), nanoClock.nanoTime()) :
+                gauge.isStale(),
+            progress::isFollower);
     }
 
     /** Returns the names of the nodes and coordinators by id, for status output. Coordinators have negative ids. */
