@@ -15,6 +15,8 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
 import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotConfig;
+import io.belay.replication.internal.follower.FollowerStreams;
+import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.client.Command;
@@ -42,6 +44,8 @@ public final class TestNode
     private final Map<Integer, Pipe> acks = new LinkedHashMap<>();
     private final Map<Integer, Pipe> peers = new LinkedHashMap<>();
     private final Map<Integer, Pipe> snapshotPipes = new LinkedHashMap<>();
+    private final Map<Integer, Pipe> followerStatus = new LinkedHashMap<>();
+    private final Map<Integer, Pipe> followerEntries = new LinkedHashMap<>();
     private final List<Runnable> onKill = new ArrayList<>();
     private final Map<String, OwnerView> views = new LinkedHashMap<>();
     private final Map<String, ReadLease> leases = new LinkedHashMap<>();
@@ -50,6 +54,7 @@ public final class TestNode
     private OwnerAgent owner;
     private JournalAgent replica;
     private SnapshotAgent snapshots;
+    private FollowerFeedAgent followerFeed;
 
     public TestNode(final int nodeId, final TestNodes nodes)
     {
@@ -57,12 +62,14 @@ public final class TestNode
         this.nodes = nodes;
         nextInstance = 1000L * nodeId;
         journal = new MemoryJournal(100L * nodeId);
-        for (int id = 0; id <= TestNodes.GAMMA; id++)
+        for (int id = 0; id <= TestNodes.DELTA; id++)
         {
             wal.put(id, new Pipe());
             acks.put(id, new Pipe());
             peers.put(id, new Pipe());
             snapshotPipes.put(id, new Pipe());
+            followerStatus.put(id, new Pipe());
+            followerEntries.put(id, new Pipe());
         }
     }
 
@@ -103,6 +110,7 @@ public final class TestNode
             }
         }
 
+        followerFeed = replication.enableFollowers(new Streams());
         replication.open();
         owner = replication.owner();
         replica = replication.journal();
@@ -111,8 +119,32 @@ public final class TestNode
     }
 
     /** Pipes between each pair of nodes. The inbound pipes of one kind are merged into one stream. */
-    private final class Streams implements ReplicationStreams
+    private final class Streams implements ReplicationStreams, FollowerStreams
     {
+        @Override
+        public OutboundStream statusTo(final int otherNodeId)
+        {
+            return followerStatus.get(otherNodeId);
+        }
+
+        @Override
+        public InboundStream statusFromOthers()
+        {
+            return fromOthers((other) -> other.followerStatus, null);
+        }
+
+        @Override
+        public OutboundStream entriesTo(final int otherNodeId)
+        {
+            return followerEntries.get(otherNodeId);
+        }
+
+        @Override
+        public InboundStream entriesFromOthers()
+        {
+            return fromOthers((other) -> other.followerEntries, null);
+        }
+
         @Override
         public OutboundStream wal(final int otherNodeId)
         {
@@ -246,6 +278,11 @@ public final class TestNode
         if (null != owner)
         {
             owner.doWork();
+            if (null != followerFeed)
+            {
+                followerFeed.doWork();
+            }
+
             if (!isDiskBusy)
             {
                 replica.doWork();

@@ -21,8 +21,9 @@ public final class TestNodes
     public static final int ALPHA = 1;
     public static final int BETA = 2;
     public static final int GAMMA = 3;
+    public static final int DELTA = 4;
     public static final long SECOND_NS = 1_000_000_000L;
-    private static final String[] NAMES = {"", "alpha", "beta", "gamma"};
+    private static final String[] NAMES = {"", "alpha", "beta", "gamma", "delta"};
 
     public final List<MarketDefinition> markets = new ArrayList<>();
     public final List<TestNode> nodes = new ArrayList<>();

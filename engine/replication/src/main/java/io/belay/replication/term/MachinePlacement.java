@@ -1,5 +1,7 @@
 package io.belay.replication.term;
 
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.log.OwnerState;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.internal.machine.LocalMachine.Readiness;
@@ -26,6 +28,9 @@ final class MachinePlacement
     private static final long SETTLE_NS = 1_000_000_000L;
     /** Each attempt pauses the outputs. */
     private static final long RETRY_NS = 5_000_000_000L;
+    /** A standby is replaced only after this time, in which a replica may restart, or an operator may assign the other market. */
+    private static final long SWAP_AFTER_NS = 5_000_000_000L;
+    private static final long SWAP_INTERVAL_NS = 30_000_000_000L;
 
     private final OwnerNode node;
     private final PeerNodes nodes;
@@ -50,6 +55,8 @@ final class MachinePlacement
         boolean hasRunElsewhere;
         boolean isPaired;
         long retryNs = node.nanoTime();
+        /** The earliest time at which a standby is replaced. */
+        long swapNs = retryNs + SWAP_AFTER_NS;
 
         Machine(final OwnerMarket commands)
         {
@@ -211,7 +218,112 @@ final class MachinePlacement
                 machine.outputs.ownerChangeRunner.begin(new Handover(
                     machine.outputs, node, nodes, null, nodes.publisher(machine.outputs.standbyNodeId()), node.nextSession()));
             }
+
+            alignStandbys(machine, nowNs);
         }
+    }
+
+    /** Makes a follower the standby if only it has a ready replica, or if the output market could not otherwise be moved. */
+    private void alignStandbys(final Machine machine, final long nowNs)
+    {
+        final int readyNodeId = readyFollower(machine);
+        final boolean swapsCommands = MarketDefinition.NOBODY != readyNodeId;
+        final int outputsNodeId = swapsCommands ? readyNodeId : standbyForOutputs(machine);
+        final boolean swapsOutputs =
+            null != machine.outputs && maySwap(machine.outputs, outputsNodeId) && machine.outputs == partnerOf(machine.commands);
+        if (!swapsCommands && !swapsOutputs)
+        {
+            machine.swapNs = nowNs + Math.max(SWAP_AFTER_NS, machine.swapNs - nowNs);
+        }
+        else if (nowNs - machine.swapNs >= 0 && (!swapsCommands || isSwapQuick(machine.commands, readyNodeId)) &&
+            (!swapsOutputs || isSwapQuick(machine.outputs, outputsNodeId)))
+        {
+            machine.swapNs = nowNs + SWAP_INTERVAL_NS;
+            if (swapsCommands)
+            {
+                swap(machine.commands, readyNodeId, "has no ready replica of the state machine");
+            }
+
+            if (swapsOutputs)
+            {
+                swap(machine.outputs, outputsNodeId, "is not a replica of the state machine's command market");
+            }
+        }
+    }
+
+    /** Returns a follower with a ready replica if this node owns the command market, and its standby has none. */
+    private int readyFollower(final Machine machine)
+    {
+        for (final int nodeId : peerIds)
+        {
+            if (maySwap(machine.commands, nodeId) && machine.isReadyAt(nodeId) &&
+                machine.commands.sharedState().followerReport(nodeId).isEligible(node.nanoTime()) &&
+                Readiness.NOT_READY == machine.at(machine.commands.standbyNodeId()))
+            {
+                return nodeId;
+            }
+        }
+
+        return MarketDefinition.NOBODY;
+    }
+
+    /** Returns the node to which the output market must be able to move: the primary's, or else the command market's standby. */
+    private int standbyForOutputs(final Machine machine)
+    {
+        if (machine.commands.isOwner())
+        {
+            return machine.commands.term.partnerNodeId();
+        }
+
+        for (final int nodeId : peerIds)
+        {
+            if (Readiness.PRIMARY == machine.at(nodeId))
+            {
+                return nodeId;
+            }
+        }
+
+        return MarketDefinition.NOBODY;
+    }
+
+    /** A standby at another site is an operator's choice, and stays. */
+    private boolean maySwap(final OwnerMarket market, final int nodeId)
+    {
+        return market.definition.changesAutomatically() && market.isOwner() && OwnerState.LIVE == market.state() &&
+            2 == market.w() && nodeId != market.standbyNodeId() && null != market.sharedState().followerReport(nodeId) &&
+            nodes.isAtLocalSite(nodeId) && nodes.isAtLocalSite(market.standbyNodeId());
+    }
+
+    private static boolean isSwapQuick(final OwnerMarket market, final int nodeId)
+    {
+        return !market.ownerChangeRunner.isBusy() && market.selector.isCaughtUp(nodeId);
+    }
+
+    private void swap(final OwnerMarket market, final int nodeId, final String why)
+    {
+        market.reportCondition("standby " + nodes.name(market.standbyNodeId()) + " " + why + ", and is replaced by follower " +
+            nodes.name(nodeId), true);
+        market.ownerChangeRunner.begin(StandbyAssignment.automatic(market, node, nodes, nodeId));
+    }
+
+    /** Ranks a node as a market's next standby: highest if it has the state machine's other market, then if it is ready. */
+    int rankAsStandby(final OwnerMarket market, final int nodeId)
+    {
+        final OwnerMarket partner = partnerOf(market);
+        if (null != partner && nodeId == (partner.isOwner() ? partner.term.partnerNodeId() : partner.lastKnownOwnerNodeId()))
+        {
+            return 2;
+        }
+
+        for (int i = 0; i < machines.size(); i++)
+        {
+            if (machines.get(i).uses(market) && machines.get(i).isReadyAt(nodeId))
+            {
+                return 1;
+            }
+        }
+
+        return 0;
     }
 
     /** Returns whether this node owns an output market, and all state machines that publish there are at its standby. */

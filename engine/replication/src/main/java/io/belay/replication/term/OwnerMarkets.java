@@ -74,6 +74,7 @@ public final class OwnerMarkets
             definition, new MarketLog(node, history.copy(), pending), pending, sharedStates.get(definition.marketId()), node,
             nodes,
             links, sessions, canStore, activeMarkets);
+        market.selector.prefer((nodeId) -> machines.rankAsStandby(market, nodeId));
         node.marketCount++;
         byId.put(definition.marketId(), market);
         all.add(market);

@@ -8,18 +8,24 @@ import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.log.OwnerNode;
 import org.agrona.collections.IntHashSet;
 
+import java.util.function.IntUnaryOperator;
+
 /**
  * Chooses the node that is to become a market's standby. An automatic choice stays within this node's site. Safety does not
  * depend on the choice, because a node counts only once it has caught up and an established epoch names its journal.
  */
 final class StandbySelector
 {
+    /** A follower catches up on this many entries within milliseconds. */
+    private static final long PREFERRED_LAG_MAX = 10_000;
+
     private final MarketOwnership market;
     private final OwnerNode node;
     private final PeerNodes nodes;
     private final OwnerLinks links;
     /** The nodes that have refused to become the standby, for a reason that lasts at least until they restart. */
     private final IntHashSet refusedNodeIds = new IntHashSet();
+    private IntUnaryOperator preference = (nodeId) -> 0;
     private int assignedNodeId = MarketDefinition.NOBODY;
 
     StandbySelector(final MarketOwnership market, final OwnerNode node, final PeerNodes nodes, final OwnerLinks links)
@@ -37,13 +43,28 @@ final class StandbySelector
         for (final FollowerReport report : market.sharedState().followerReports())
         {
             if (excludedNodeId != report.nodeId() && report.isEligible(node.nanoTime()) && isCandidate(report.nodeId()) &&
-                (null == best || report.position() > best.position()))
+                (null == best || isBetter(report, best)))
             {
                 best = report;
             }
         }
 
         return best;
+    }
+
+    private boolean isBetter(final FollowerReport report, final FollowerReport other)
+    {
+        final long lead = report.position() - other.position();
+        final int order = Math.abs(lead) > PREFERRED_LAG_MAX ? 0 :
+            Integer.compare(preference.applyAsInt(report.nodeId()), preference.applyAsInt(other.nodeId()));
+
+        return 0 == order ? lead > 0 : order > 0;
+    }
+
+    /** Sets the rank of each node, which decides between followers that are about equally advanced. Higher is better. */
+    void prefer(final IntUnaryOperator rankOfNode)
+    {
+        preference = rankOfNode;
     }
 
     /** Returns the best follower in place of a node or, if there is none, that node. */
