@@ -88,7 +88,11 @@ enum Mix
     /** Like RESTARTS, with two followers for each market, one of which is at another site. Markets may run at W=1. */
     FOLLOWERS_SITES(4),
     /** Like SNAPSHOTS, with a follower that retention overtakes. */
-    FOLLOWERS_SNAPSHOTS(3);
+    FOLLOWERS_SNAPSHOTS(3),
+    /** Like KV_ARBITER, with a follower that has a replica too, and a minimum W of 2. */
+    KV_FOLLOWERS(3),
+    /** Like RUNNER_ARBITER, with two followers that have replicas too, and a minimum W of 2. */
+    RUNNER_FOLLOWERS(4);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
@@ -124,7 +128,7 @@ enum Mix
     boolean isArbitrated()
     {
         return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this ||
-            RUNNER_ARBITER == this || FOLLOWERS == this;
+            RUNNER_ARBITER == this || FOLLOWERS == this || KV_FOLLOWERS == this || RUNNER_FOLLOWERS == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
@@ -180,7 +184,7 @@ enum Mix
     /** Returns whether the first market holds a key-value store. */
     boolean hasStore()
     {
-        return KV == this || KV_ARBITER == this || KV_MANUAL == this;
+        return KV == this || KV_ARBITER == this || KV_MANUAL == this || KV_FOLLOWERS == this;
     }
 
     /** Returns whether the replicated markets hold a sharded key-value store. */
@@ -198,7 +202,7 @@ enum Mix
     /** Returns whether the first market is the log of a replicated state machine. */
     boolean hasRunner()
     {
-        return RUNNER == this || RUNNER_MANUAL == this || RUNNER_ARBITER == this;
+        return RUNNER == this || RUNNER_MANUAL == this || RUNNER_ARBITER == this || RUNNER_FOLLOWERS == this;
     }
 
     boolean storesSnapshots()
@@ -209,19 +213,20 @@ enum Mix
     /** Returns whether every node keeps every market, as its owner, its standby or a follower. */
     boolean hasFollowers()
     {
-        return FOLLOWERS == this || FOLLOWERS_SITES == this || FOLLOWERS_SNAPSHOTS == this;
+        return FOLLOWERS == this || FOLLOWERS_SITES == this || FOLLOWERS_SNAPSHOTS == this || KV_FOLLOWERS == this ||
+            RUNNER_FOLLOWERS == this;
     }
 
     /** Returns the lowest W at which the markets commit. */
     int wMin()
     {
-        return FOLLOWERS == this ? 2 : 1;
+        return FOLLOWERS == this || KV_FOLLOWERS == this || RUNNER_FOLLOWERS == this ? 2 : 1;
     }
 
     /** Returns the site of a node. */
     String siteOf(final int nodeId)
     {
-        return nodeId > SimWorld.GAMMA ? "remote" : "";
+        return nodeId > SimWorld.GAMMA && !hasRunner() ? "remote" : "";
     }
 
     /** Returns the default mix of a seed. FILES is excluded because it is slow, and others to keep existing seeds stable. */

@@ -69,7 +69,8 @@ final class SimRunner
         random = world.random();
         market = world.ledger().market(world.markets().get(0).marketId());
         // The output market begins with the same owner as the log, or with the other node.
-        outputMarket = world.ledger().market(world.markets().get(random.nextBoolean() ? 1 : 3).marketId());
+        final int last = world.markets().size() - 1;
+        outputMarket = world.ledger().market(world.markets().get(random.nextBoolean() ? 1 : last).marketId());
         history = new SimRunnerHistory(world, outputMarket);
         background = new SimShardLog(world, market);
         replicas = new SimRunnerReplica[world.nodes().size() + 1];
@@ -431,12 +432,13 @@ final class SimRunner
         checkProgress();
     }
 
-    /** An output market can follow only to its own standby. */
+    /** Without followers, an output market can follow only to its own standby. */
     private boolean areMarketsTogether()
     {
         final List<OwnerView> owners = world.ownersOf(outputMarket.definition.marketId());
 
         return null != primary() && 1 == owners.size() && OwnerState.LIVE == owners.get(0).state() &&
+            (!world.mix().hasFollowers() || primary().node.owns(outputMarket.definition.marketId())) &&
             (1 == owners.get(0).w() ||
                 primary().node.nodeId != world.holders(outputMarket.definition.marketId(), owners.get(0).epoch()).get(1));
     }

@@ -79,7 +79,7 @@ class RandomWorldsTest
 
         if (mix.hasStore() && checksCoverage)
         {
-            assertLeasesServeManyReads(tally.storeAnswers);
+            assertLeasesServeManyReads(mix, tally.storeAnswers);
         }
         if (mix.hasShards() && checksCoverage)
         {
@@ -137,9 +137,10 @@ class RandomWorldsTest
     }
 
     /** Otherwise the worlds would check only reads that take a barrier. */
-    private static void assertLeasesServeManyReads(final Map<String, Long> counts)
+    private static void assertLeasesServeManyReads(final Mix mix, final Map<String, Long> counts)
     {
-        assertTrue(counts.keySet().containsAll(List.of(LEASE_HIT, DEGRADED_LEASE_HIT, SUCCESSOR_LEASE_HIT)), counts::toString);
+        assertTrue(counts.keySet().containsAll(List.of(LEASE_HIT, SUCCESSOR_LEASE_HIT)), counts::toString);
+        assertEquals(1 == mix.wMin(), counts.containsKey(DEGRADED_LEASE_HIT), counts::toString);
         assertTrue(counts.get(LEASE_HIT) >= (counts.get(LEASE_HIT) + counts.getOrDefault(LEASE_MISS, 0L)) / 3, counts::toString);
     }
 

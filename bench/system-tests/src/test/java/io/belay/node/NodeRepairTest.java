@@ -3,6 +3,7 @@ package io.belay.node;
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BETA;
 import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.GAMMA;
 import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -144,6 +145,25 @@ class NodeRepairTest
         // The loss of the oldest file must not look like retention.
         inject(Fault.ZEROED_SECTOR, sealed(ALPHA).get(0).path(), 0);
         read(BTC, BTC_FRAME_COUNT);
+    }
+
+    @Test
+    void shouldRepairFromAFollowerAndAtAFollower() throws IOException
+    {
+        cluster.withGamma().with("belay.market.followers", GAMMA).start(GAMMA, SCRUB_INTERVAL, "1ms");
+        start();
+        Await.until("the follower has the snapshot", () -> BTC_FRAME_COUNT == cluster.node(GAMMA).market(BTC).snapshotTxid());
+        Await.until("the follower's first file is sealed", () -> !sealed(GAMMA).isEmpty());
+        inject(Fault.FLIPPED_BIT, sealed(GAMMA).get(0).path(), BTC_OFFSET);
+        awaitRepairs(GAMMA, 1);
+        inject(Fault.FLIPPED_BIT, snapshot(GAMMA), (int)Files.size(snapshot(GAMMA)) - 1);
+        awaitRepairs(GAMMA, 2);
+        assertEquals(-1, Files.mismatch(snapshot(ALPHA), snapshot(GAMMA)));
+
+        cluster.beta().crash();
+        inject(Fault.FLIPPED_BIT, sealed(ALPHA).get(0).path(), BTC_OFFSET);
+        read(BTC, BTC_FRAME_COUNT);
+        awaitRepairs(ALPHA, 1);
     }
 
     @Test
