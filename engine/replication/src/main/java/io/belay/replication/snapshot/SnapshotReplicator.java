@@ -21,12 +21,14 @@ import org.agrona.ErrorHandler;
  * loss of one disk.
  * <p>
  * A download is triggered when the journal agent accepts an owner's session or stores a SnapshotMark. Markets are served one at a
- * time. Runs on the snapshot thread.
+ * time, but a request that gets no response gives way to those for other nodes. Runs on the snapshot thread.
  */
 public final class SnapshotReplicator
 {
     private static final long RETRY_NS = 250_000_000L;
     private static final long RETRY_MAX_NS = 10_000_000_000L;
+    /** The time after which a request without a response gives way to the markets of other nodes. */
+    private static final long YIELD_NS = 1_000_000_000L;
     private static final int FAILURES_BEFORE_REPORT = 4;
 
     private final int nodeId;
@@ -39,6 +41,8 @@ public final class SnapshotReplicator
     private final Queue<MarketDownload> due = new ArrayDeque<>();
     private MarketDownload current;
     private boolean isForJournal;
+    private int sourceNodeId;
+    private long nextYieldNs;
 
     /** The download state of one market. */
     private static final class MarketDownload
@@ -110,6 +114,12 @@ public final class SnapshotReplicator
         {
             onFetchEnded(nowNs);
         }
+        else if (null != current && FetchState.FETCHING == receiver.state() && null == receiver.offer() &&
+            nowNs - nextYieldNs >= 0)
+        {
+            nextYieldNs = nowNs + YIELD_NS;
+            yieldToOtherSources();
+        }
 
         if (null == current)
         {
@@ -122,6 +132,26 @@ public final class SnapshotReplicator
         }
 
         return work;
+    }
+
+    /** A dead node must not delay the snapshot that a new standby needs from another one. */
+    private void yieldToOtherSources()
+    {
+        if (due.stream().anyMatch(this::hasOtherSource))
+        {
+            queue(current);
+            current = null;
+            final List<MarketDownload> postponed = due.stream().filter((download) -> !hasOtherSource(download)).toList();
+            due.removeAll(postponed);
+            due.addAll(postponed);
+        }
+    }
+
+    private boolean hasOtherSource(final MarketDownload download)
+    {
+        final int source = source(download);
+
+        return 0 != source && sourceNodeId != source;
     }
 
     /** An owner may have fetched frames from its standby since its journal's last trigger. */
@@ -168,6 +198,8 @@ public final class SnapshotReplicator
         }
         else
         {
+            sourceNodeId = source;
+            nextYieldNs = nowNs + YIELD_NS;
             receiver.fetch(source, current.market.marketId(), current.sharedState.fenceEpoch(), fromTxid, nowNs);
         }
     }
