@@ -110,9 +110,8 @@ public final class SnapshotAgent implements Agent
         served = new LocalSnapshotSourceState(journal, sharedStates);
         intake = new SnapshotIntake(store, owned, uploadQueues::respond, SnapshotIntakeConfig.DEFAULT);
         sender = new SnapshotSender(nodeId, store, served, publisher, SenderConfig.DEFAULT, errorHandler);
-        receiver =
-            new SnapshotReceiver(nodeId, journal.journalId(), instance, store, (head) ->
-                sharedStates.get(head.numbers().marketId()).isDiverged(head), publisher, ReceiverConfig.DEFAULT);
+        receiver = new SnapshotReceiver(nodeId, journal.journalId(), instance, store,
+            (head) -> sharedStates.get(head.numbers().marketId()).rejects(head), publisher, ReceiverConfig.DEFAULT);
         adapter = new SnapshotAdapter(sender, receiver);
         plainStreams = new PlainStreams(journal, store, retentionGuard, this::publishNewest, errorHandler);
         this.sharedStates = sharedStates;

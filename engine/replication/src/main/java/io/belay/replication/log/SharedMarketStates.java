@@ -207,6 +207,18 @@ public final class SharedMarketStates
             return newest < 0 ? Epoch.NONE : known.epoch(newest);
         }
 
+        /** Like {@link #isDiverged}, for a download. A follower is told, because no entry may be left to show it the conflict. */
+        public boolean rejects(final SnapshotHead head)
+        {
+            final boolean isRejected = isDiverged(head);
+            if (isRejected && followerProgress.isFollower())
+            {
+                followerProgress.onDivergedSnapshot(head);
+            }
+
+            return isRejected;
+        }
+
         /**
          * Returns whether a snapshot belongs to a log that has diverged from the local journal, which has committed frames or an
          * established epoch after the common point. A snapshot that is merely ahead of the local journal has not diverged.

@@ -162,11 +162,16 @@ final class FollowerLog
             Entry.firstWord(buffer, offset) == chain.ownerJournalId(chain.indexOf(epoch))));
     }
 
-    /** The last frames before a forced promotion may have been acknowledged, although no later entry has recorded that. */
-    private Result supersedeAfter(final long commonPosition, final long commonTxid)
+    /** Returns whether the owner's epoch results from a forced promotion that the local log lacks. */
+    boolean precedesForcedPromotion()
     {
-        final boolean mayLoseFrames =
-            commonTxid < history.lastTxid() && EpochAllocator.isForcedStep(history.lastEpoch(), market.sessionEpoch);
+        return EpochAllocator.isForcedStep(history.lastEpoch(), market.sessionEpoch);
+    }
+
+    /** The last frames before a forced promotion may have been acknowledged, although no later entry has recorded that. */
+    Result supersedeAfter(final long commonPosition, final long commonTxid)
+    {
+        final boolean mayLoseFrames = commonTxid < history.lastTxid() && precedesForcedPromotion();
         final boolean needsOperator = mayLoseFrames || !market.maySupersedeAfter(commonPosition, commonTxid);
         divergedTxid = commonTxid + 1;
         if (history.chain().isTrimmedAt(commonPosition) || (needsOperator && !isLossAccepted))
@@ -209,6 +214,7 @@ final class FollowerLog
     private void onVerified(final long position, final long txid)
     {
         verifiedPosition = position;
+        isLossAccepted &= position < history.lastPosition(); // It must not apply to a later conflict.
         market.confirmCommitted(txid);
         unsynced.add(market);
     }

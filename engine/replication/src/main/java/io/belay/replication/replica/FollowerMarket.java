@@ -1,5 +1,8 @@
 package io.belay.replication.replica;
 
+import io.belay.journal.CommonPoint;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotHead;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.follower.FollowerSubscription;
 import io.belay.replication.internal.follower.FollowerTiming;
@@ -87,6 +90,7 @@ final class FollowerMarket implements FollowerSubscription
     @Override
     public void encodeStatus(final FollowerStatusEncoder.MarketsEncoder status, final long nowNs)
     {
+        checkRejectedSnapshot();
         runTimers(nowNs);
         status.marketId(market.marketId)
             .subscription(subscription)
@@ -94,6 +98,46 @@ final class FollowerMarket implements FollowerSubscription
             .durableTxid(sharedState.durableTxid());
         log.encodeEpoch(status, epochMax);
         status.state(progress.state());
+    }
+
+    /** Where the owner has deleted the entries that differ, only a snapshot's epoch chain shows the conflict. */
+    private void checkRejectedSnapshot()
+    {
+        final SnapshotHead head = progress.takeDivergedSnapshot();
+        if (null != head && FollowerState.AWAITING_SNAPSHOT == progress.state() && sharedState.isDiverged(head))
+        {
+            final MarketHistory history = market.history;
+            final long position = head.numbers().position();
+            final long common = CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
+            final long commonTxid =
+                CommonPoint.firstTxidAfter(history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
+            if (common < history.lastPosition())
+            {
+                supersedeAfter(common, commonTxid);
+            }
+        }
+    }
+
+    /** Returns whether a snapshot may replace the entries after a common point. They may have preceded a forced promotion. */
+    boolean prepareRebase(final long common, final long commonTxid)
+    {
+        return !progress.isFollower() || common == market.history.lastPosition() || !log.precedesForcedPromotion() ||
+            supersedeAfter(common, commonTxid);
+    }
+
+    private boolean supersedeAfter(final long common, final long commonTxid)
+    {
+        final FollowerLog.Result result = log.supersedeAfter(common, commonTxid);
+        if (FollowerLog.Result.DIVERGED == result)
+        {
+            onDiverged();
+        }
+        else
+        {
+            resubscribe();
+        }
+
+        return FollowerLog.Result.STORED == result;
     }
 
     private void runTimers(final long nowNs)
@@ -226,9 +270,10 @@ final class FollowerMarket implements FollowerSubscription
         {
             resubscribe(); // The last entries were lost.
         }
-        else if (progress.problem().isEmpty() || log.verifiedPosition() >= progress.ownerCommittedPosition())
+        else if (log.verifiedPosition() >= progress.ownerCommittedPosition() ||
+            (progress.problem().isEmpty() && log.verifiedPosition() == market.history.lastPosition()))
         {
-            onProgress(); // Otherwise the owner is only trying again, and an entry will show whether it has succeeded.
+            onProgress(); // Otherwise the next entry shows whether the logs agree, and whether the owner can send it.
         }
     }
 

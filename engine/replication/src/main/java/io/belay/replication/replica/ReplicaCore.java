@@ -310,6 +310,11 @@ public final class ReplicaCore
 
         final long commonTxid = trimmed >= 0 ? history.chain().firstTxid(trimmed) - 1 : CommonPoint.firstTxidAfter(
             history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
+        if (null != market.follower && !market.follower.prepareRebase(common, commonTxid))
+        {
+            return;
+        }
+
         if (head.isOfEntries() && commonTxid < head.numbers().txid())
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +

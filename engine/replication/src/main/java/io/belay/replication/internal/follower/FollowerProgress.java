@@ -1,13 +1,16 @@
 package io.belay.replication.internal.follower;
 
+import io.belay.journal.SnapshotHead;
 import io.belay.sbe.repair.FollowerState;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** This node's progress as a follower of one market. The journal agent updates it, and any thread may read it. */
 public final class FollowerProgress
 {
     private final AtomicBoolean isLossAccepted = new AtomicBoolean();
+    private final AtomicReference<SnapshotHead> divergedSnapshot = new AtomicReference<>();
     private volatile FollowerState state = FollowerState.WAITING;
     private volatile String problem = "";
     private volatile boolean isFollower;
@@ -54,6 +57,18 @@ public final class FollowerProgress
     public boolean takeLossAcceptance()
     {
         return isLossAccepted.get() && isLossAccepted.getAndSet(false);
+    }
+
+    /** Records that the snapshot agent has rejected a snapshot because its history differs from the local log. */
+    public void onDivergedSnapshot(final SnapshotHead head)
+    {
+        divergedSnapshot.set(head);
+    }
+
+    /** Removes and returns the head of the last snapshot that was rejected, or null. */
+    public SnapshotHead takeDivergedSnapshot()
+    {
+        return null == divergedSnapshot.get() ? null : divergedSnapshot.getAndSet(null);
     }
 
     public void onState(final FollowerState newState, final String newProblem)
