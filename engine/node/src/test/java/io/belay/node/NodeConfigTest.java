@@ -396,6 +396,64 @@ class NodeConfigTest
         }
     }
 
+    private static ConfigText threeNodes()
+    {
+        return new ConfigText().with("belay.node.gamma.id", "3").with("belay.node.gamma.endpoint", "localhost:9003");
+    }
+
+    @Test
+    void shouldHaveNeitherFollowersNorAMinimumWByDefault()
+    {
+        final MarketDefinition market = threeNodes().read().markets().get(0);
+        assertEquals(List.of(), market.memberNodeIds());
+        assertEquals(1, market.wMin());
+    }
+
+    @Test
+    void shouldApplyOneListOfFollowersToMarketsWithDifferentPlacements()
+    {
+        final NodeConfig config = threeNodes().with("belay.markets", "A,B,C,D")
+            .with("belay.market.followers", "alpha, beta, gamma").with("belay.market.w.min", "2")
+            .with("belay.market.B.owner", "gamma")
+            .with("belay.market.C.followers", "none").with("belay.market.C.w.min", "1")
+            .with("belay.market.D.w", "1").with("belay.market.D.standby", "")
+            .with("belay.node.gamma.site", "east").read();
+
+        assertEquals(List.of(List.of(1, 2, 3), List.of(3, 2, 1), List.of(), List.of()),
+            config.markets().stream().map(MarketDefinition::memberNodeIds).toList());
+        assertEquals(List.of(2, 2, 1, 1), config.markets().stream().map(MarketDefinition::wMin).toList());
+        assertEquals("", config.self().site());
+        assertEquals("east", config.nodes().get("gamma").site());
+    }
+
+    @Test
+    void shouldWarnThatAMinimumWOfTwoStopsAPair()
+    {
+        final Settings settings = new ConfigText().with("belay.market.w.min", "2").settings();
+        assertEquals(2, NodeConfig.from(settings).markets().get(0).wMin());
+        assertEquals(List.of("'belay.market.w.min=2' (properties) stops market 'BTC-USD' whenever its owner or its standby is " +
+            "down, even for a restart, because it has no follower: add a third node to belay.market.followers, or set w.min=1"),
+            settings.warnings());
+    }
+
+    @Test
+    void shouldWarnIfTheFollowersAreOnlyTheReplicas()
+    {
+        final Settings settings = new ConfigText().with("belay.market.followers", "beta").settings();
+        assertEquals(List.of(), NodeConfig.from(settings).markets().get(0).memberNodeIds());
+        assertTrue(settings.warnings().get(0).contains("it names only the owner or the standby"), settings.warnings()::toString);
+    }
+
+    @Test
+    void shouldRefuseAnUnknownFollowerAndAMinimumWThatCannotBeMet()
+    {
+        assertEquals("'belay.market.followers=delta' (properties) names 'delta', which is not one of the configured nodes: " +
+            "alpha, beta, gamma", refusal(threeNodes().with("belay.market.followers", "delta")));
+        assertTrue(refusal(threeNodes().with("belay.market.w.min", "3")).contains("belay.market.w.min"));
+        assertTrue(refusal(new ConfigText().without("belay.market.standby").with("belay.market.w", "1")
+            .with("belay.market.w.min", "2")).contains("cannot be met, because market 'BTC-USD' has W=1"));
+    }
+
     @Test
     void shouldPreferPerMarketKeys()
     {

@@ -1,0 +1,289 @@
+package io.belay.replication.replica;
+
+import static io.belay.replication.TestCluster.ALPHA;
+import static io.belay.replication.TestCluster.BETA;
+import static io.belay.replication.replica.TestReplica.FIRST_EPOCH;
+import static io.belay.replication.replica.TestReplica.MARKET;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+import io.belay.journal.JournalReader;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Markets;
+import io.belay.replication.FrameSink;
+import io.belay.replication.internal.follower.FollowerClient;
+import io.belay.replication.internal.follower.FollowerReport;
+import io.belay.replication.internal.follower.FollowerTiming;
+import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
+import io.belay.replication.log.SharedMarketStates;
+import io.belay.transport.InboundStream;
+import io.belay.transport.MemoryStreams;
+import io.belay.transport.MessageHandler;
+import io.belay.transport.OutboundStream;
+import io.belay.transport.SourceListener;
+import io.belay.wire.FuzzRun;
+import io.belay.wire.MessageCorruptor;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** An owner's feed and a follower, without the other agents. */
+class FollowerFeedTest
+{
+    private static final long STEP_NS = 25_000_000L;
+    private static final FollowerTiming TIMING = new FollowerTiming(4 * STEP_NS, 80 * STEP_NS, 20 * STEP_NS);
+    private static final int ROUNDS_MAX = 20;
+    private static final int CYCLES = 500;
+
+    private final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+
+    @Test
+    void shouldNotAllocateInTheSteadyState()
+    {
+        final Feed feed = new Feed();
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < ROUNDS_MAX && least > 0; round++) // The first rounds subscribe and grow the buffers.
+        {
+            long bytes = 0;
+            for (int i = 0; i < CYCLES; i++)
+            {
+                feed.commit();
+                feed.append(3); // These wait in memory for their commit.
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                feed.step();
+                bytes += threads.getCurrentThreadAllocatedBytes() - before;
+            }
+
+            least = Math.min(least, bytes);
+        }
+
+        assertEquals(0, least, "bytes in " + CYCLES + " duty cycles");
+        assertEquals(feed.owner.market.history.lastTxid() - 3, feed.follower.sharedState.watermarks().committedTxid());
+        assertEquals(List.of(), feed.errors);
+    }
+
+    /** The situation of apache/pulsar#14861: the follower sends its status, but receives nothing. */
+    @Test
+    void shouldNotBufferForAFollowerThatDoesNotReceive()
+    {
+        final Feed feed = new Feed();
+        feed.catchUp();
+        feed.append(40_000);
+        feed.commit();
+
+        feed.isReceiving = false;
+        final long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = 0; i < CYCLES; i++)
+        {
+            feed.step();
+        }
+
+        final long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+        assertTrue(bytes < 512 << 10, () -> bytes + " bytes for a backlog of over 3 MB");
+
+        feed.isReceiving = true;
+        feed.catchUp();
+    }
+
+    @Test
+    void shouldSurviveArbitraryStatusMessages()
+    {
+        FuzzRun.of("any damage to a follower's status", 100, (random) ->
+        {
+            final Feed feed = fuzz("status", random);
+            feed.catchUp();
+
+            return !feed.errors.isEmpty();
+        });
+    }
+
+    /** A response is trusted like any message of an owner, so a wrong epoch may keep the follower from continuing. */
+    @Test
+    void shouldSurviveArbitraryResponsesAndEntries()
+    {
+        FuzzRun.of("any damage to an owner's feed", 100, (random) ->
+        {
+            final Feed feed = fuzz("entries", random);
+            assertTrue(feed.follower.history.lastTxid() <= feed.owner.market.history.lastTxid());
+
+            return !feed.errors.isEmpty();
+        });
+    }
+
+    /** Adds corrupted copies of a stream's messages to it. No duty cycle may throw, because that would stop the node. */
+    private static Feed fuzz(final String channel, final Random random)
+    {
+        final Feed feed = new Feed();
+        final MessageCorruptor damage = new MessageCorruptor(random);
+        final OutboundStream stream = "status".equals(channel) ? feed.status : feed.entries;
+        final InboundStream tap = feed.streams.inbound(channel, 1, SourceListener.NONE);
+        final List<byte[]> seen = new ArrayList<>();
+        for (int i = 0; i < 200; i++)
+        {
+            feed.append(random.nextInt(3));
+            feed.commit();
+            feed.step();
+            tap.poll((buffer, offset, length, sourceId) ->
+            {
+                final byte[] message = new byte[length];
+                buffer.getBytes(offset, message);
+
+                return seen.add(message);
+            }, Integer.MAX_VALUE);
+
+            final byte[] message = seen.isEmpty() ? damage.anySample() :
+                damage.of(seen.get(seen.size() - 1 - random.nextInt(Math.min(4, seen.size()))));
+            if (message.length > 0 && message.length <= stream.messageLengthMax())
+            {
+                stream.offer(new UnsafeBuffer(message), 0, message.length);
+                tap.poll((buffer, offset, length, sourceId) -> true, Integer.MAX_VALUE);
+            }
+        }
+
+        tap.close();
+
+        return feed;
+    }
+
+    private static final class Feed
+    {
+        final MemoryStreams streams = new MemoryStreams();
+        final List<Throwable> errors = new ArrayList<>();
+        final TestReplica owner = new TestReplica();
+        final OutboundStream status = streams.outbound("status", 1);
+        final OutboundStream entries = streams.outbound("entries", 1);
+        final ReplicaCore core =
+            new ReplicaCore(BETA, new HistorySink(), new SharedMarketStates(), new TestReplica.RecordedOutput(), errors::add);
+        final ReplicaMarket follower = core.add(MARKET, "BTC-USD", ALPHA);
+        final FollowerFeedAgent agent;
+        final FollowerClient client;
+        final InboundStream received = streams.inbound("entries", 1, SourceListener.NONE);
+        boolean isReceiving = true;
+        long nowNs;
+
+        Feed()
+        {
+            owner.openLiveWithFrames(2);
+            owner.market.sharedState.new OwnerAgentWriter().setOwned(true);
+            commit();
+
+            agent = new FollowerFeedAgent(
+                ALPHA, owner.journal, TIMING, streams.inbound("status", 1, SourceListener.NONE), () -> nowNs, errors::add);
+            agent.addPeer(BETA, entries);
+            agent.addMarket(MARKET, owner.market.sharedState, new FollowerReport(BETA, TIMING, nowNs));
+
+            client = new FollowerClient(BETA, TIMING, new PausableStream(), () -> nowNs, errors::add);
+            client.addPeer(status);
+            client.addMarket(MARKET, core.enableFollowing(MARKET, TIMING, () -> true, 1));
+        }
+
+        void append(final int count)
+        {
+            final MarketHistory history = owner.market.history;
+            for (int i = 0; i < count; i++)
+            {
+                owner.receive(owner.entries.frame(FIRST_EPOCH, history.lastPosition() + 1, history.lastTxid() + 1));
+            }
+
+            owner.endPoll();
+        }
+
+        void commit()
+        {
+            owner.market.sharedState.watermarks().commit(owner.market.history.lastPosition());
+        }
+
+        void step()
+        {
+            nowNs += STEP_NS;
+            agent.doWork();
+            client.doWork();
+            core.endOfPoll();
+        }
+
+        void catchUp()
+        {
+            for (int i = 0; i < 1_000 && follower.committedTxid() < owner.market.history.lastTxid(); i++)
+            {
+                step();
+            }
+
+            assertEquals(owner.market.history.lastTxid(), follower.committedTxid(), errors::toString);
+        }
+
+        private final class PausableStream implements InboundStream
+        {
+            @Override
+            public int poll(final MessageHandler handler, final int countLimit)
+            {
+                return isReceiving ? received.poll(handler, countLimit) : 0;
+            }
+
+            @Override
+            public int sourceCount()
+            {
+                return received.sourceCount();
+            }
+
+            @Override
+            public void close()
+            {
+                received.close();
+            }
+        }
+    }
+
+    /** Keeps only the history, and so allocates nothing for an entry. */
+    private static final class HistorySink implements FrameSink
+    {
+        private final Markets markets = new Markets();
+
+        @Override
+        public long journalId()
+        {
+            return 303;
+        }
+
+        @Override
+        public MarketHistory history(final long marketId)
+        {
+            return markets.getOrCreate(marketId);
+        }
+
+        @Override
+        public void apply(final DirectBuffer buffer, final int offset, final int length)
+        {
+            markets.onEntry(buffer, offset);
+        }
+
+        @Override
+        public void sync()
+        {
+            // Nothing is stored.
+        }
+
+        @Override
+        public JournalReader newReader(final long marketId, final long fromPosition)
+        {
+            throw new UnsupportedOperationException("nothing is stored");
+        }
+
+        @Override
+        public int entryLengthMax()
+        {
+            return 1 << 20;
+        }
+
+        @Override
+        public boolean isFailed()
+        {
+            return false;
+        }
+    }
+}
