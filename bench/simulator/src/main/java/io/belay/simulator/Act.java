@@ -164,7 +164,7 @@ enum Act
         {
             case REPLACED_STANDBY_DISK -> Mix.ONE_WAY == mix;
             case DAMAGED_DISK -> Mix.DAMAGED_DISKS == mix || mix.storesSnapshots();
-            case LOST_DISK -> Mix.LOST_DISKS == mix;
+            case LOST_DISK -> mix.destroysDisks();
             case OPERATOR -> mix.isOperated();
             default -> true;
         };

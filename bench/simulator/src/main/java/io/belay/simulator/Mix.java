@@ -89,6 +89,10 @@ enum Mix
     FOLLOWERS_SITES(4),
     /** Like SNAPSHOTS, with a follower that retention overtakes. */
     FOLLOWERS_SNAPSHOTS(3),
+    /** Like STREAMS, with a follower that retention overtakes. */
+    FOLLOWERS_STREAMS(3),
+    /** Like LOST_DISKS, with a follower for each market. */
+    FOLLOWERS_LOST_DISKS(3),
     /** Like KV_ARBITER, with a follower that has a replica too, and a minimum W of 2. */
     KV_FOLLOWERS(3),
     /** Like RUNNER_ARBITER, with two followers that have replicas too, and a minimum W of 2. */
@@ -114,7 +118,7 @@ enum Mix
     /** Returns whether operators change the placement of markets. */
     boolean isOperated()
     {
-        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || LOST_DISKS == this || COLD == this ||
+        return CHANGES == this || TRADERS == this || failsOver() || THREE_NODES == this || destroysDisks() || COLD == this ||
             LEASES_MANUAL == this || KV_MANUAL == this || RUNNER_MANUAL == this || REPAIRS == this;
     }
 
@@ -134,7 +138,13 @@ enum Mix
     /** Returns whether a disk may lose fsynced data. */
     boolean losesDisks()
     {
-        return ONE_WAY == this || DAMAGED_DISKS == this || LOST_DISKS == this || storesSnapshots();
+        return ONE_WAY == this || DAMAGED_DISKS == this || destroysDisks() || storesSnapshots();
+    }
+
+    /** Returns whether the disk of an owner may be destroyed, so that an operator must force a promotion. */
+    boolean destroysDisks()
+    {
+        return LOST_DISKS == this || FOLLOWERS_LOST_DISKS == this;
     }
 
     boolean asksForHeld()
@@ -207,14 +217,20 @@ enum Mix
 
     boolean storesSnapshots()
     {
-        return SNAPSHOTS == this || BACKUPS == this || STREAMS == this || FOLLOWERS_SNAPSHOTS == this;
+        return SNAPSHOTS == this || BACKUPS == this || hasPlainStreams() || FOLLOWERS_SNAPSHOTS == this;
+    }
+
+    /** Returns whether retention deletes frames without a snapshot. */
+    boolean hasPlainStreams()
+    {
+        return STREAMS == this || FOLLOWERS_STREAMS == this;
     }
 
     /** Returns whether every node keeps every market, as its owner, its standby or a follower. */
     boolean hasFollowers()
     {
         return FOLLOWERS == this || FOLLOWERS_SITES == this || FOLLOWERS_SNAPSHOTS == this || KV_FOLLOWERS == this ||
-            RUNNER_FOLLOWERS == this;
+            RUNNER_FOLLOWERS == this || FOLLOWERS_STREAMS == this || FOLLOWERS_LOST_DISKS == this;
     }
 
     /** Returns the lowest W at which the markets commit. */

@@ -64,6 +64,27 @@ enum Scenario
     ASSIGNED_BEHIND_ITS_BACK(Mix.THREE_NODES, SimScript::assignBehindItsBack),
     /** R1: a standby is assigned at a deposed owner that has just restarted, and does not yet know its journal's id. */
     ASSIGNED_WHILE_OPENING(Mix.SPARES, SimScript::assignWhileOpening),
+    /** FED: one market has no quorum, while another market of its owner has. */
+    FOLLOWER_OF_A_STALLED_MARKET(Mix.FOLLOWERS_SITES, (script) -> script.followers().stallOneMarket()),
+    /** S5: the owner and the standby die while the follower lacks acknowledged frames. */
+    FOLLOWER_SURVIVES_ALONE(Mix.FOLLOWERS_SITES, (script) -> script.followers().loseBothReplicas()),
+    /** S6: entries from the previous owner reach a follower that has just accepted a session. */
+    FOLLOWER_GETS_LATE_ENTRIES(Mix.FOLLOWERS_SITES, (script) -> script.followers().deliverEntriesLate()),
+    /** S1: an owner returns after a forced promotion, with an acknowledged frame that its log does not show as committed. */
+    FOLLOWER_HAS_A_LOST_FRAME(Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().returnWithLostFrames(1, false)),
+    /** S1: the same after the new owner has deleted its first entries. */
+    FOLLOWER_HAS_A_LOST_FRAME_BEYOND_RETENTION(
+        Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().returnWithLostFrames(1, true)),
+    /** S1: the same with frames that its log shows as committed, so that it rejects the snapshot. */
+    FOLLOWER_REJECTS_A_SNAPSHOT(Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().returnWithLostFrames(3, true)),
+    /** S1: an owner returns after a forced promotion, with an established epoch that has no frames. */
+    FOLLOWER_HAS_A_LOST_EPOCH(Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().returnWithLostFrames(0, false)),
+    /** TWO_DISKS: with a minimum W of 2, an owner is left alone with a frame that only it has, and the client retries. */
+    ALONE_BELOW_THE_MINIMUM_W(Mix.FOLLOWERS, (script) -> script.followers().retryOnOneDisk()),
+    /** ALIVE: an owner with a new disk hears from a follower that is behind, and only later from its standby. */
+    EMPTIED_OWNER_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyTheOwner()),
+    /** S5: the owner and the standby both have new disks. */
+    EMPTIED_REPLICAS_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyBothReplicas()),
     /** ALIVE: the standby's disk is replaced while the owner cannot read a frame that precedes a snapshot. */
     DAMAGED_FRAME_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.ALPHA)),
     /** ALIVE: the same with the roles exchanged. */
@@ -198,6 +219,14 @@ enum Scenario
     /** Runs the scenario in a world where the standby of the first market may take over at W=1. */
     void play(final Trace trace)
     {
+        try (SimWorld world = newWorld(mix, trace))
+        {
+            new SimScript(world).play(play);
+        }
+    }
+
+    static SimWorld newWorld(final Mix mix, final Trace trace)
+    {
         long seed = 1;
         SimWorld world = new SimWorld(seed, mix, trace);
         while (world.markets().get(0).degrades() && !mix.isArbitrated())
@@ -205,9 +234,6 @@ enum Scenario
             world = new SimWorld(++seed, mix, trace);
         }
 
-        try (SimWorld chosen = world)
-        {
-            new SimScript(chosen).play(play);
-        }
+        return world;
     }
 }

@@ -73,7 +73,7 @@ final class SimArchive
         Property.S13.check(snapshot.txid() <= committed.size(),
             () -> node + " has a snapshot of " + market + " as of txid " + snapshot.txid() + ", which is not committed");
         final SimEntry last = committed.get((int)snapshot.txid() - 1);
-        if (Mix.STREAMS == world.mix())
+        if (world.mix().hasPlainStreams())
         {
             final boolean isBeforeNextFrame =
                 snapshot.txid() == committed.size() || snapshot.position() < committed.get((int)snapshot.txid()).position;

@@ -22,6 +22,8 @@ final class SimDisk
     /** The sequences of the entries that the node cannot read. */
     final NavigableSet<Long> unreadable = new TreeSet<>();
 
+    /** Whether a test lets this disk fill up within a batch, as the mix BATCHES does. */
+    boolean tearsBatches;
     private final long journalId;
     private final SimRandom random;
     /** The directory of its snapshots, or null if the mix has none. */

@@ -45,7 +45,7 @@ final class SimDiskFaults
             }
         }
 
-        if (Mix.LOST_DISKS == world.mix())
+        if (world.mix().destroysDisks())
         {
             world.markets().forEach(this::guard);
         }

@@ -49,6 +49,15 @@ final class SimFollowers
         checkDisks(market, committed.get((int)frame.txid - 1), () -> owner + " sends it to a follower");
     }
 
+    /** Checks a frame that a reader receives. */
+    static void checkDelivered(final SimWorld world, final SimMarket market, final long txid, final String reader)
+    {
+        if (market.definition.wMin() > 1 && txid <= market.committed(world).size())
+        {
+            checkDisks(market, market.committed(world).get((int)txid - 1), () -> reader + " receives it");
+        }
+    }
+
     /** Checks that a frame that has become visible has been stored on enough disks. */
     static void checkDisks(final SimMarket market, final SimEntry frame, final Supplier<String> event)
     {

@@ -70,6 +70,10 @@ final class SimNode
     private int driftPerMille;
     /** Whether a jump of the wall clock reaches the timestamps, whatever the other nodes report. */
     boolean followsEveryJump;
+    /** The site at which the nodes configure this one when they start. */
+    String site;
+    /** A market that the node does not list when it starts, or null. */
+    MarketDefinition unlistedMarket;
     private long wallOffsetMs;
     private boolean isWallStopped;
     private int incarnationCount;
@@ -91,6 +95,7 @@ final class SimNode
         this.nodeId = nodeId;
         this.world = world;
         this.nanoOffset = nanoOffset;
+        site = world.mix().siteOf(nodeId);
         disk = new SimDisk(world.random().nextLong(1, Long.MAX_VALUE), world.random(), world.newSnapshots());
     }
 
@@ -316,7 +321,7 @@ final class SimNode
         world.nodes().forEach((node) -> names.put(node.nodeId, "n" + node.nodeId));
         replication.connect(names);
         repairs = Mix.REPAIRS == world.mix() ? connectRepairs() : null;
-        for (final MarketDefinition market : world.markets())
+        for (final MarketDefinition market : world.markets().stream().filter((each) -> !each.equals(unlistedMarket)).toList())
         {
             final MarketHistory history = disk.journal().markets().getOrCreate(market.marketId());
             final Replication.Views views = replication.addMarket(market.keptAs(history));
@@ -324,7 +329,7 @@ final class SimNode
             replicas.put(market.marketId(), views.replica());
         }
 
-        world.nodes().forEach((node) -> replication.site(node.nodeId, world.mix().siteOf(node.nodeId)));
+        world.nodes().forEach((node) -> replication.site(node.nodeId, node.site));
         followerFeed = replication.enableFollowers(new SimStreams());
         world.leases().onStart(this, replication);
         replication.open();

@@ -30,6 +30,7 @@ final class SimReads
     {
         final SimMarket market = world.ledger().market(frame.marketId());
         world.leases().onObserved(frame.marketId(), frame.position());
+        SimFollowers.checkDelivered(world, market, frame.txid(), reader);
         final Long last = lastTxids.put(frame.market(), frame.txid());
         Property.S17.check(null == last || last + 1 == frame.txid(),
             () -> reader + " gets txid " + frame.txid() + " of " + market + " after " + last);

@@ -100,7 +100,7 @@ final class SimRestoreDrill
 
     private boolean areOnBothDisks()
     {
-        if (Mix.STREAMS == world.mix())
+        if (world.mix().hasPlainStreams())
         {
             return true; // The uploads are refused.
         }

@@ -62,6 +62,12 @@ final class SimScript
         return new SimLeaseScript(world);
     }
 
+    /** Returns the steps of the scenarios about followers. */
+    SimFollowerScript followers()
+    {
+        return new SimFollowerScript(world);
+    }
+
     /** Returns the steps of the scenarios about damaged entries. */
     SimDamageScript damage()
     {

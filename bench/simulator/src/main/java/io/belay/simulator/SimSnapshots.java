@@ -42,7 +42,7 @@ final class SimSnapshots
     {
         replication.enableSnapshots(store, world::wallMs, (sequence) -> neededSequence = sequence, this::onNewest);
         agent = replication.snapshots();
-        if (Mix.STREAMS == world.mix())
+        if (world.mix().hasPlainStreams())
         {
             world.markets().forEach((market) -> agent.addPlainStream(market.marketId()));
             replication.owner().ceilingRenewalTimer().renewAllForAgeLimit(1);
@@ -79,7 +79,7 @@ final class SimSnapshots
     private void onNewest(final long marketId, final StoredSnapshot snapshot)
     {
         node.onNewestSnapshot(marketId);
-        if (null != snapshot)
+        if (null != snapshot && !world.isLossAccepted())
         {
             world.archive().check(node, store, snapshot);
         }
@@ -153,7 +153,7 @@ final class SimSnapshots
 
     private boolean isNeeded(final long marketId, final long txid)
     {
-        return Mix.STREAMS == world.mix() ? txid > node.marks(marketId).committedTxid() : null == newest(marketId);
+        return world.mix().hasPlainStreams() ? txid > node.marks(marketId).committedTxid() : null == newest(marketId);
     }
 
     void close()

@@ -209,7 +209,8 @@ final class SimWire
     {
         final long position = state.position();
         final long durable = state.durablePosition();
-        Property.S2.check(position <= durable || replica.disk.isFailing() || Mix.BATCHES == world.mix(),
+        Property.S2.check(position <= durable || replica.disk.isFailing() || Mix.BATCHES == world.mix() ||
+            replica.disk.tearsBatches,
             () -> replica + " opens a session at position " + position + ", but its last durable position is " + durable);
     }
 

@@ -511,7 +511,7 @@ final class SimWorld implements AutoCloseable
     {
         if (null == readers)
         {
-            readers = Mix.LOST_DISKS == mix || null != store || null != shardedStore || null != runner ? List.of() :
+            readers = mix.destroysDisks() || null != store || null != shardedStore || null != runner ? List.of() :
                 List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
         }
 

@@ -38,7 +38,7 @@ class RandomWorldsTest
     private static final List<String> RUNNER_EVENTS = List.of(
         "takeover", "start from a snapshot", "stopped by a newer version", "output deduplicated", "reply repeated",
         "reply to a primary NOT_PRIMARY", "gateway ended as REPLACED");
-    private static final String SLOW_MIXES = "STREAMS|FILES|SHARDS.*|RUNNER_.*";
+    private static final String SLOW_MIXES = ".*STREAMS|FILES|SHARDS.*|RUNNER_.*";
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
     /** The results of the first seed, which several tests need. */
     private static final Map<Mix, Result> FIRST_RESULTS = new EnumMap<>(Mix.class);
