@@ -55,8 +55,8 @@ final class PackageCycles
             "Settings"),
         belongIn("io.belay.node.runtime", "io.belay.node", "Node", "NodeCoordinator"),
         belongIn(
-            "io.belay.node.status", "io.belay.node", "MarketBackup", "MarketField", "MarketTable", "MayGoAlone",
-            "MetricDefinition", "NodeBackups", "NodeCounterValues", "NodeCounters", "NodeStatus", "ReaderStatuses",
+            "io.belay.node.status", "io.belay.node", "MarketBackup", "MarketField", "MarketFollower", "MarketTable",
+            "MayGoAlone", "MetricDefinition", "NodeBackups", "NodeCounterValues", "NodeCounters", "NodeStatus", "ReaderStatuses",
             "SeenCoordinators", "StoredMarkets"),
         belongIn("io.belay.replication.log", "io.belay.replication", "MarketDefinition"),
         belongIn("io.belay.replication.replica", "io.belay.replication", "FrameSink"))

@@ -16,8 +16,8 @@ import io.belay.support.api.PublicApi;
 @PublicApi
 public enum MarketField
 {
-    /** The node's role in the market: 1 for owner, 2 for standby, 3 for neither. */
-    ROLE(0, "role", Unit.TEXT, "owner, standby, or - for neither", NodeStatus.Market::role),
+    /** The node's role in the market: 1 for owner, 2 for standby, 3 for neither, which includes a follower. */
+    ROLE(0, "role", Unit.TEXT, "owner, standby, follower, or - for none of them", NodeStatus.Market::role),
     STATE(1, "state", Unit.TEXT, "state of the owner's term, or of the standby's replication session", NodeStatus.Market::state),
     EPOCH(2, "epoch", Unit.COUNT, "epoch of the owner's term, or of the standby's replication session"),
     W(8, "w", Unit.COUNT, "number of replicas that must fsync an append before it is acknowledged"),
@@ -58,6 +58,12 @@ public enum MarketField
     STANDBY_SLOW(25, "standbySlow", Unit.FLAG, "1 if a slow standby delays the market's appends, or keeps it degraded"),
     /** The configured value of W. */
     CONFIGURED_W(18),
+    /** The configured minimum of W. */
+    MINIMUM_W(26),
+    /** 0 if the market has no followers, 2 if this node is one of them, and otherwise 1. */
+    FOLLOWERS(27),
+    /** The number of times that this node, as the owner, has made a follower the standby after a failure. */
+    UNPLANNED_SWAPS(28),
     /** The id of the market's owner as known to this node; 0 if there is none. */
     OWNER_NODE(20),
     /** The id of the market's standby, even if the standby is currently unavailable; 0 if there is none. */

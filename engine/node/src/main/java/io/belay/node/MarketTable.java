@@ -33,10 +33,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  |         |      | length   | fields    |          | names     | shadows   |     |     |       |        |
  *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
  *
+ *  32:     int32 number of follower slots | int32 offset of the sites, which are encoded as the names are; 0 for none
  *  row:    int64 value of each field | int64 market id | int32 length and UTF-8 of the market's name
  *  names:  int32 count | for each node or coordinator: int32 id | int32 length and UTF-8 of its name
  *  shadow: int64 value of each field | int64 sequence
+ *  slot:   int64 node id, or 0 if unused | int64 state | int64 txid | int64 lag | int64 lag in ns | int64 silence in ns
  * </pre>
+ * The follower slots are the last fields of a row, so that releases up to 0.3.0 skip them.
+ * <p>
  * Each row is updated atomically, by a variant of a seqlock. The writer prepares the values in the row's shadow, makes the
  * sequence odd, copies the values to the row, and makes the sequence even. A reader reads the shadow if the sequence is odd and
  * the row if it is even, and retries if the sequence has changed. One of the two is always complete, so a reader never waits for
@@ -57,19 +61,24 @@ public final class MarketTable
     private static final int INSTANCE_OFFSET = 16;
     private static final int NAMES_OFFSET = 24;
     private static final int SHADOWS_OFFSET = 28;
+    private static final int SLOTS_OFFSET = 32;
+    private static final int SITES_OFFSET = 36;
     private static final int HEADER_LENGTH = 64;
+    private static final int SLOT_FIELDS = 6;
+
+    /** The values of {@link MarketField#FOLLOWERS} for a market that has followers. */
+    public static final int HAS_FOLLOWERS = 1;
+    public static final int IS_FOLLOWER = 2;
     /** The state code of a standby whose replication session is open, but which is not yet following the owner. */
     public static final int STANDBY_OPENED = 1;
     /** The code of a derived field. Its offset lies beyond the end of the table, so an attempt to set the field fails. */
     public static final int DERIVED = Integer.MAX_VALUE / Long.BYTES;
     private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> DERIVED != field.code).count();
-    private static final int ID_OFFSET = FIELDS * Long.BYTES;
-    private static final int NAME_LENGTH_OFFSET = ID_OFFSET + Long.BYTES;
-    private static final int NAME_OFFSET = NAME_LENGTH_OFFSET + Integer.BYTES;
-    private static final int SEQUENCE_OFFSET = FIELDS * Long.BYTES;
 
     private final UnsafeBuffer buffer;
     private final int rowLength;
+    /** The length of the values in a row or a shadow, including the follower slots. */
+    private final int valuesLength;
     private int rows;
 
     /**
@@ -90,6 +99,7 @@ public final class MarketTable
     {
         private final int index;
         private final int shadow;
+        private int followerCount;
 
         private Row(final int index)
         {
@@ -103,18 +113,51 @@ public final class MarketTable
             buffer.putLongRelease(shadow + field.code * Long.BYTES, value);
         }
 
+        /** Removes the followers, like {@link #set}. */
+        public void clearFollowers()
+        {
+            while (followerCount > 0)
+            {
+                buffer.putLongRelease(slotOffset(--followerCount), 0);
+            }
+        }
+
+        /** Adds a follower, like {@link #set}. The values are those of {@link MarketFollower}. */
+        public void addFollower(
+            final int nodeId,
+            final MarketFollower.State state,
+            final long txid,
+            final long lag,
+            final long lagNs,
+            final long silentNs)
+        {
+            final int offset = slotOffset(followerCount++);
+            assert offset < shadow + valuesLength : "no slot for follower " + followerCount;
+            buffer.putLongRelease(offset, nodeId);
+            buffer.putLongRelease(offset + Long.BYTES, state.code);
+            buffer.putLongRelease(offset + 2 * Long.BYTES, txid);
+            buffer.putLongRelease(offset + 3 * Long.BYTES, lag);
+            buffer.putLongRelease(offset + 4 * Long.BYTES, lagNs);
+            buffer.putLongRelease(offset + 5 * Long.BYTES, silentNs);
+        }
+
+        private int slotOffset(final int slot)
+        {
+            return shadow + (FIELDS + slot * SLOT_FIELDS) * Long.BYTES;
+        }
+
         /** Publishes the values atomically. The first call makes the row visible, and must precede the next {@link #add}. */
         public void publish()
         {
             final int offset = HEADER_LENGTH + index * rowLength;
-            final long sequence = buffer.getLong(shadow + SEQUENCE_OFFSET);
-            buffer.putLongRelease(shadow + SEQUENCE_OFFSET, sequence + 1);
-            for (int i = 0; i < SEQUENCE_OFFSET; i += Long.BYTES)
+            final long sequence = buffer.getLong(shadow + valuesLength);
+            buffer.putLongRelease(shadow + valuesLength, sequence + 1);
+            for (int i = 0; i < valuesLength; i += Long.BYTES)
             {
                 buffer.putLongRelease(offset + i, buffer.getLong(shadow + i));
             }
 
-            buffer.putLongRelease(shadow + SEQUENCE_OFFSET, sequence + 2);
+            buffer.putLongRelease(shadow + valuesLength, sequence + 2);
             if (0 == sequence)
             {
                 buffer.putIntRelease(ROWS_OFFSET, index + 1);
@@ -127,6 +170,7 @@ public final class MarketTable
     {
         this.buffer = buffer;
         this.rowLength = rowLength;
+        valuesLength = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN) * Long.BYTES;
     }
 
     private static File file(final String aeronDirectory, final int nodeId)
@@ -147,24 +191,52 @@ public final class MarketTable
         final List<String> names,
         final Map<Integer, String> peerNames)
     {
+        return create(aeronDirectory, nodeId, instance, names, peerNames, Map.of(), 0);
+    }
+
+    /**
+     * Creates an empty table with room for followers.
+     *
+     * @param sites the sites of the nodes that have one, by id.
+     * @param slots the highest number of followers in a row.
+     */
+    public static MarketTable create(
+        final String aeronDirectory,
+        final int nodeId,
+        final long instance,
+        final List<String> names,
+        final Map<Integer, String> peerNames,
+        final Map<Integer, String> sites,
+        final int slots)
+    {
+        final int fields = FIELDS + slots * SLOT_FIELDS;
         final File file = file(aeronDirectory, nodeId);
         final int longest = names.stream().mapToInt((name) -> name.getBytes(StandardCharsets.UTF_8).length)
             .max().orElse(0);
-        final int rowLength = BitUtil.align(NAME_OFFSET + longest, BitUtil.CACHE_LINE_LENGTH);
+        final int rowLength = BitUtil.align((fields + 1) * Long.BYTES + Integer.BYTES + longest, BitUtil.CACHE_LINE_LENGTH);
         final int namesOffset = HEADER_LENGTH + names.size() * rowLength;
-        final int shadowsOffset = BitUtil.align(namesOffset + Integer.BYTES + peerNames.values().stream()
-            .mapToInt((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum(), Long.BYTES);
+        final int sitesOffset = namesOffset + lengthOf(peerNames);
+        final int shadowsOffset = BitUtil.align(sitesOffset + lengthOf(sites), Long.BYTES);
         final UnsafeBuffer buffer =
-            new UnsafeBuffer(StatusFileMapper.create(file, shadowsOffset + (long)names.size() * (SEQUENCE_OFFSET + Long.BYTES)));
+            new UnsafeBuffer(StatusFileMapper.create(file, shadowsOffset + (long)names.size() * (fields + 1) * Long.BYTES));
         buffer.putInt(SHADOWS_OFFSET, shadowsOffset, LITTLE_ENDIAN);
         buffer.putInt(NAMES_OFFSET, namesOffset, LITTLE_ENDIAN);
         putNames(buffer, namesOffset, peerNames);
+        buffer.putInt(SITES_OFFSET, sitesOffset, LITTLE_ENDIAN);
+        putNames(buffer, sitesOffset, sites);
+        buffer.putInt(SLOTS_OFFSET, slots, LITTLE_ENDIAN);
         buffer.putInt(ROW_LENGTH_OFFSET, rowLength, LITTLE_ENDIAN);
-        buffer.putInt(FIELDS_OFFSET, FIELDS, LITTLE_ENDIAN);
+        buffer.putInt(FIELDS_OFFSET, fields, LITTLE_ENDIAN);
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
         buffer.putIntRelease(0, VERSION);
 
         return new MarketTable(buffer, rowLength);
+    }
+
+    private static int lengthOf(final Map<Integer, String> names)
+    {
+        return Integer.BYTES +
+            names.values().stream().mapToInt((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum();
     }
 
     private static void putNames(final UnsafeBuffer buffer, final int offset, final Map<Integer, String> names)
@@ -178,11 +250,11 @@ public final class MarketTable
         }
     }
 
-    /** Reads the names of nodes and coordinators. The result is empty for a node of an earlier version. */
-    private static Map<Integer, String> names(final UnsafeBuffer buffer)
+    /** Reads the names or the sites, given the header field that locates them. The result is empty for a node of an earlier version. */
+    private static Map<Integer, String> names(final UnsafeBuffer buffer, final int headerOffset)
     {
         final Map<Integer, String> names = new HashMap<>();
-        final int offset = buffer.getInt(NAMES_OFFSET, LITTLE_ENDIAN);
+        final int offset = buffer.getInt(headerOffset, LITTLE_ENDIAN);
         final int count = 0 == offset ? 0 : buffer.getInt(offset, LITTLE_ENDIAN);
         int next = offset + Integer.BYTES;
         for (int i = 0; i < count; i++)
@@ -198,8 +270,8 @@ public final class MarketTable
     public Row add(final long marketId, final String marketName)
     {
         final int offset = HEADER_LENGTH + rows * rowLength;
-        buffer.putLong(offset + ID_OFFSET, marketId, LITTLE_ENDIAN);
-        buffer.putStringUtf8(offset + NAME_LENGTH_OFFSET, marketName, LITTLE_ENDIAN);
+        buffer.putLong(offset + valuesLength, marketId, LITTLE_ENDIAN);
+        buffer.putStringUtf8(offset + valuesLength + Long.BYTES, marketName, LITTLE_ENDIAN);
 
         return new Row(rows++);
     }
@@ -256,7 +328,7 @@ public final class MarketTable
         return 0 != table.getInt(SHADOWS_OFFSET);
     }
 
-    /** Copies the fields known to this version. If the table has no shadows, the best available check is that two reads agree. */
+    /** Copies the values of a row. If the table has no shadows, the best available check is that two reads agree. */
     private static void copyValues(final UnsafeBuffer table, final int index, final MutableDirectBuffer target, final int to)
     {
         final int row = HEADER_LENGTH + index * table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
@@ -286,7 +358,7 @@ public final class MarketTable
         final UnsafeBuffer table, final int from, final int fields, final MutableDirectBuffer target, final int to)
     {
         boolean isChanged = false;
-        for (int i = 0; i < Math.min(fields, FIELDS); i++)
+        for (int i = 0; i < fields; i++)
         {
             final long value = table.getLongVolatile(from + i * Long.BYTES);
             isChanged |= value != target.getLong(to + i * Long.BYTES);
@@ -319,9 +391,11 @@ public final class MarketTable
         final int rows = buffer.getIntVolatile(ROWS_OFFSET);
         final int rowLength = buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
         final int fields = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
-        final Map<Integer, String> names = names(buffer);
+        final Map<Integer, String> names = names(buffer, NAMES_OFFSET);
+        final Map<Integer, String> sites = names(buffer, SITES_OFFSET);
+        final int namedFields = fields - SLOT_FIELDS * buffer.getInt(SLOTS_OFFSET, LITTLE_ENDIAN);
         final Map<String, Long> sequences = new HashMap<>();
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[FIELDS * Long.BYTES]);
+        final UnsafeBuffer copy = new UnsafeBuffer(new byte[Math.min(fields, buffer.capacity() / Long.BYTES) * Long.BYTES]);
         for (int i = 0; i < rows; i++)
         {
             final int offset = HEADER_LENGTH + i * rowLength;
@@ -330,7 +404,7 @@ public final class MarketTable
             final Map<MarketField, Long> values = new EnumMap<>(MarketField.class);
             for (final MarketField field : MarketField.values())
             {
-                if (field.code < Math.min(fields, FIELDS))
+                if (field.code < Math.min(namedFields, FIELDS))
                 {
                     values.put(field, copy.getLong(field.code * Long.BYTES));
                 }
@@ -338,7 +412,8 @@ public final class MarketTable
 
             final int idOffset = offset + fields * Long.BYTES;
             final String name = buffer.getStringUtf8(idOffset + Long.BYTES, LITTLE_ENDIAN);
-            final NodeStatus.Market market = new NodeStatus.Market(name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names);
+            final NodeStatus.Market market = new NodeStatus.Market(
+                name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names, followers(copy, namedFields, names, sites));
             if (!hasShadows(buffer) && isPremature(market))
             {
                 values.put(MarketField.STATE, (long)(market.isOwner() ? OwnerState.ESTABLISHING.code() : STANDBY_OPENED));
@@ -354,6 +429,25 @@ public final class MarketTable
         markets.sort(Comparator.comparing(NodeStatus.Market::name));
 
         return new Contents(markets, names, sequences);
+    }
+
+    private static List<MarketFollower> followers(
+        final UnsafeBuffer row, final int namedFields, final Map<Integer, String> names, final Map<Integer, String> sites)
+    {
+        final List<MarketFollower> followers = new ArrayList<>();
+        for (int at = namedFields * Long.BYTES; at < row.capacity() && 0 != row.getLong(at); at += SLOT_FIELDS * Long.BYTES)
+        {
+            final int nodeId = (int)row.getLong(at);
+            final String site = sites.getOrDefault(nodeId, "");
+            final String ownerSite = sites.getOrDefault((int)row.getLong(MarketField.OWNER_NODE.code * Long.BYTES), "");
+            followers.add(new MarketFollower(names.getOrDefault(nodeId, "id-" + nodeId), site, !site.equals(ownerSite),
+                MarketFollower.State.of(row.getLong(at + Long.BYTES)), row.getLong(at + 2 * Long.BYTES),
+                row.getLong(at + 3 * Long.BYTES), row.getLong(at + 4 * Long.BYTES), row.getLong(at + 5 * Long.BYTES)));
+        }
+
+        followers.sort(Comparator.comparing(MarketFollower::name));
+
+        return List.copyOf(followers);
     }
 
     /** Releases up to 4599dc31 may publish a market as healthy one refresh before they publish the nodes of its epoch. */

@@ -461,7 +461,7 @@ public final class Node implements AutoCloseable
 
         for (final MarketRoles role : roles)
         {
-            if (1 == role.effective().w())
+            if (1 == role.effective().w() && 1 == role.effective().wMin())
             {
                 log.log(WARNING, "WARNING " + ConfiguredNode.singleReplicaWarning(role.effective()));
             }

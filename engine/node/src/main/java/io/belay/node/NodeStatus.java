@@ -143,17 +143,32 @@ public record NodeStatus(
     /**
      * The status of one market, as observed by one node.
      *
-     * @param name   the name of the market.
-     * @param id     the id of the market.
-     * @param values the raw values, by field. A field that the node does not publish is absent.
-     * @param nodes  the names of the nodes, by id.
+     * @param name      the name of the market.
+     * @param id        the id of the market.
+     * @param values    the raw values, by field. A field that the node does not publish is absent.
+     * @param nodes     the names of the nodes, by id.
+     * @param followers on the owner, the market's followers; on a follower, that node itself; otherwise empty.
      */
-    public record Market(String name, long id, Map<MarketField, Long> values, Map<Integer, String> nodes)
+    public record Market(
+        String name, long id, Map<MarketField, Long> values, Map<Integer, String> nodes, List<MarketFollower> followers)
     {
         private static final String FOLLOWING = "FOLLOWING";
         private static final String OWNER_SILENT = "OWNER_SILENT";
         private static final String RELEASED = "RELEASED";
         private static final String WAITING = "WAITING";
+
+        /**
+         * Creates the status of a market without followers.
+         *
+         * @param name   the name of the market.
+         * @param id     the id of the market.
+         * @param values the raw values, by field.
+         * @param nodes  the names of the nodes, by id.
+         */
+        public Market(final String name, final long id, final Map<MarketField, Long> values, final Map<Integer, String> nodes)
+        {
+            this(name, id, values, nodes, List.of());
+        }
 
         private long value(final MarketField field)
         {
@@ -171,19 +186,39 @@ public record NodeStatus(
         }
 
         /**
+         * Returns whether this node is a follower of the market: a member that is neither its owner nor its standby.
+         *
+         * @return true on a follower, even if no owner sends it entries; see {@link #isWell()}.
+         */
+        public boolean isFollower()
+        {
+            return NEITHER == value(MarketField.ROLE) && MarketTable.IS_FOLLOWER == value(MarketField.FOLLOWERS);
+        }
+
+        /**
+         * Returns whether this node's configuration gives the market followers.
+         *
+         * @return true if it does, whatever this node's role.
+         */
+        public boolean hasFollowers()
+        {
+            return 0 != value(MarketField.FOLLOWERS);
+        }
+
+        /**
          * Returns this node's role in the market.
          *
-         * @return "owner", "standby", or "-" for neither.
+         * @return "owner", "standby", "follower", or "-" for none of them.
          */
         public String role()
         {
-            return isOwner() ? "owner" : NEITHER == value(MarketField.ROLE) ? "-" : "standby";
+            return isOwner() ? "owner" : isFollower() ? "follower" : NEITHER == value(MarketField.ROLE) ? "-" : "standby";
         }
 
         /**
          * Returns the state of the owner's term, or of the standby's replication session.
          *
-         * @return a status word such as LIVE on an owner or FOLLOWING on a standby; "-" if the node publishes no state.
+         * @return a status word such as LIVE on an owner or FOLLOWING on a standby or a follower; "-" if there is no state.
          */
         public String state()
         {
@@ -196,6 +231,11 @@ public record NodeStatus(
             if (isOwner())
             {
                 return ownerState(code);
+            }
+
+            if (isFollower())
+            {
+                return MarketFollower.State.of(code).name();
             }
 
             return switch (code)
@@ -241,7 +281,7 @@ public record NodeStatus(
          * Returns whether this node currently takes no part in the market. This includes a standby that its owner has not yet
          * reached, so it does not imply that the market is healthy; see {@link #isConfirmedSpare()}.
          *
-         * @return true if this node neither owns nor replicates the market.
+         * @return true if this node neither owns the market nor replicates it as the standby. That includes a follower.
          */
         public boolean isSpare()
         {
@@ -251,16 +291,17 @@ public record NodeStatus(
         /**
          * Returns whether the market is healthy on this node.
          *
-         * @return true if this node is the owner and the market is LIVE, is the standby and is FOLLOWING, or has neither role.
+         * @return true if this node is the owner and the market is LIVE, is the standby or a follower and is FOLLOWING, or
+         *         has no role.
          */
         public boolean isWell()
         {
-            return NEITHER == value(MarketField.ROLE) ||
+            return (NEITHER == value(MarketField.ROLE) && !isFollower()) ||
                 (isOwner() ? OwnerState.LIVE.name() : FOLLOWING).equals(state());
         }
 
         /**
-         * Returns whether this node is the standby and the owner is unresponsive.
+         * Returns whether this node is the standby or a follower, and the owner is unresponsive.
          *
          * @return true in the state OWNER_SILENT.
          */
@@ -292,11 +333,31 @@ public record NodeStatus(
         /**
          * Returns whether this node owns the market and runs it degraded.
          *
-         * @return true if W is lower than configured.
+         * @return true if W is lower than configured, but not {@link #isBelowMinimumW() below its minimum}.
          */
         public boolean isShortOfDisks()
         {
-            return isOwner() && w() < value(MarketField.CONFIGURED_W);
+            return isOwner() && w() < value(MarketField.CONFIGURED_W) && !isBelowMinimumW();
+        }
+
+        /**
+         * Returns the lowest W at which this node, as the owner, accepts appends.
+         *
+         * @return 1 or 2.
+         */
+        public int minimumW()
+        {
+            return (int)Math.max(1, value(MarketField.MINIMUM_W));
+        }
+
+        /**
+         * Returns whether this node owns the market, and accepts no appends until a standby has caught up.
+         *
+         * @return true if W is lower than {@link #minimumW()}.
+         */
+        public boolean isBelowMinimumW()
+        {
+            return isOwner() && w() < value(MarketField.MINIMUM_W);
         }
 
         /**

@@ -220,7 +220,7 @@ public final class OwnerAgent implements Agent
         final OwnerMarket market = markets.add(definition, history);
         clients.add(definition.marketId(), market.clients);
 
-        return new OwnerView(market);
+        return new OwnerView(market, links);
     }
 
     /** Enables the read lease of a market that has been added. Once the agent has started, only its thread may. */

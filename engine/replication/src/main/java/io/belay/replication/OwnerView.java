@@ -2,6 +2,7 @@ package io.belay.replication;
 
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.EpochChain;
+import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.term.OwnerMarket;
@@ -14,10 +15,12 @@ import io.belay.wire.Epoch;
 public final class OwnerView
 {
     private final OwnerMarket market;
+    private final OwnerLinks links;
 
-    OwnerView(final OwnerMarket market)
+    OwnerView(final OwnerMarket market, final OwnerLinks links)
     {
         this.market = market;
+        this.links = links;
     }
 
     public long marketId()
@@ -192,6 +195,24 @@ public final class OwnerView
     public FollowerReport[] followerReports()
     {
         return market.sharedState().followerReports();
+    }
+
+    /** Returns whether another node responds to this node's heartbeats. */
+    public boolean isReachable(final int nodeId)
+    {
+        return null != links.to(nodeId) && links.to(nodeId).isAlive();
+    }
+
+    /** Returns whether another node is reachable, but has no market with followers, as with a release before 0.4.0. */
+    public boolean lacksFollowers(final int nodeId)
+    {
+        return null != links.to(nodeId) && links.to(nodeId).lacksFollowers();
+    }
+
+    /** Returns whether another node has announced its shutdown. */
+    public boolean hasAnnouncedStop(final int nodeId)
+    {
+        return null != links.to(nodeId) && links.hasAnnouncedStop(nodeId);
     }
 
     /** Returns the standby or the node that is catching up to become it, or 0 if there is none or another node is the owner. */

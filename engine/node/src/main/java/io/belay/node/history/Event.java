@@ -60,7 +60,11 @@ public record Event(
         /** A damaged file was repaired, replaced or deleted. The duration is the time since the damage was found. */
         REPAIRED,
         /** The timestamps ceased to follow the wall clock, or follow it again. The duration is the time in between. */
-        CLOCK;
+        CLOCK,
+        /** Another node has become the standby of markets with followers. The duration is the last pause of their appends. */
+        SWAP,
+        /** The state of a follower has changed. If it has caught up, the duration is that of its problem. */
+        FOLLOWER;
 
         /** Returns the name under which this kind is stored and printed. */
         public String storedName()

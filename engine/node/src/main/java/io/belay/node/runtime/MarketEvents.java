@@ -2,6 +2,8 @@ package io.belay.node.runtime;
 
 import java.util.Map;
 
+import io.belay.journal.EpochChain;
+import io.belay.node.MarketFollower;
 import io.belay.node.history.Event;
 import io.belay.node.status.NodeTotals;
 import io.belay.replication.MarketDefinition;
@@ -27,21 +29,27 @@ final class MarketEvents implements OwnerEvents
     {
         private final MarketDefinition configured;
         private final OwnerView view;
+        private final Runnable onUnplannedSwap;
         private OwnerState state = OwnerState.FOLLOWING;
         private boolean hasBeenLive;
         private boolean isFailover;
         private boolean isPaused;
         private boolean isDegraded;
+        private boolean isBelowMinimumW;
+        /** Whether the standby has been lost or slow, or its owner has failed, since the market was last live at W=2. */
+        private boolean hasLostReplica;
+        private long liveEpoch;
         private int formerOwnerId;
         private String cause = "";
         private long ownedSinceNs;
         private long haltedSinceNs;
         private long degradedSinceNs;
 
-        TrackedMarket(final MarketDefinition configured, final OwnerView view)
+        TrackedMarket(final MarketDefinition configured, final OwnerView view, final Runnable onUnplannedSwap)
         {
             this.configured = configured;
             this.view = view;
+            this.onUnplannedSwap = onUnplannedSwap;
         }
     }
 
@@ -54,9 +62,9 @@ final class MarketEvents implements OwnerEvents
         this.clock = clock;
     }
 
-    void add(final MarketDefinition configured, final OwnerView view)
+    void add(final MarketDefinition configured, final OwnerView view, final Runnable onUnplannedSwap)
     {
-        markets.put(configured.marketId(), new TrackedMarket(configured, view));
+        markets.put(configured.marketId(), new TrackedMarket(configured, view, onUnplannedSwap));
         if (view.isOwner())
         {
             onState(configured.marketId(), view.state(), "");
@@ -73,6 +81,18 @@ final class MarketEvents implements OwnerEvents
     public void onFailover(final long marketId)
     {
         markets.get(marketId).isFailover = true;
+        markets.get(marketId).hasLostReplica = true;
+    }
+
+    @Override
+    public void onSlowStandby(final long marketId)
+    {
+        markets.get(marketId).hasLostReplica = true;
+    }
+
+    void onFollower(final long marketId, final int nodeId, final MarketFollower.State state, final long durationNs)
+    {
+        logEvent(markets.get(marketId), Event.Kind.FOLLOWER, "follower " + nameOf(nodeId) + " is " + state, "", durationNs);
     }
 
     @Override
@@ -92,21 +112,36 @@ final class MarketEvents implements OwnerEvents
         }
 
         // Only the first transition of a term or a repair gives the cause. Later ones describe what the market is waiting for.
-        market.cause = OwnerState.OPENING_OWN == state || OwnerState.REPAIRING == state ? why : market.cause;
+        // A term below the minimum W is only a step, so it keeps the cause for the term that follows it.
+        final boolean isStep = OwnerState.REPAIRING == state && market.view.w() < market.configured.wMin();
+        market.isBelowMinimumW |= isStep;
+        market.cause =
+            !market.isBelowMinimumW && (OwnerState.OPENING_OWN == state || OwnerState.REPAIRING == state) ? why : market.cause;
         market.state = state;
         switch (state)
         {
             case LIVE -> onLive(market, nowNs);
             case FOLLOWING -> onSteppedDown(market, why, nowNs);
-            case REPAIRING ->
-            {
-                market.isPaused = true;
-                logEvent(market, Event.Kind.PAUSED, "not accepting appends: the standby is unavailable", why, 0);
-            }
+            case REPAIRING -> onPaused(market, isStep, why);
             default ->
             {
             }
         }
+    }
+
+    private void onPaused(final TrackedMarket market, final boolean isBelowMinimumW, final String why)
+    {
+        if (!isBelowMinimumW)
+        {
+            market.hasLostReplica = true;
+            logEvent(market, Event.Kind.PAUSED, "not accepting appends: the standby is unavailable", why, 0);
+        }
+        else if (!market.isPaused)
+        {
+            logEvent(market, Event.Kind.PAUSED, "not accepting appends: W=1 is below w.min", market.cause, 0);
+        }
+
+        market.isPaused = true;
     }
 
     private void onLive(final TrackedMarket market, final long nowNs)
@@ -133,9 +168,45 @@ final class MarketEvents implements OwnerEvents
             logEvent(market, Event.Kind.TWO_DISKS, "back at W=2", market.cause, nowNs - market.degradedSinceNs);
         }
 
+        if (market.configured.hasFollowers() && !isDegraded && market.liveEpoch != market.view.epoch())
+        {
+            logSwap(market, pauseNs);
+        }
+
+        market.liveEpoch = market.view.epoch();
+        market.hasLostReplica &= isDegraded;
         market.hasBeenLive = true;
         market.isPaused = false;
+        market.isBelowMinimumW = false;
         market.isDegraded = isDegraded;
+    }
+
+    /** Logs a swap if the standby of the new term at W=2 was no replica in the previous one. */
+    private void logSwap(final TrackedMarket market, final long pauseNs)
+    {
+        final EpochChain chain = market.view.chain();
+        final int newest = chain.newestEstablished();
+        int previous = newest - 1;
+        while (previous >= 0 && (2 != chain.w(previous) || !chain.isEstablished(previous)))
+        {
+            previous--;
+        }
+
+        if (previous < 0 || chain.standbyNodeId(newest) == chain.ownerNodeId(previous) ||
+            chain.standbyNodeId(newest) == chain.standbyNodeId(previous))
+        {
+            return;
+        }
+
+        final int formerOwnerId = chain.ownerNodeId(previous);
+        final int replacedId = market.view.ownerNodeId() == formerOwnerId ? chain.standbyNodeId(previous) : formerOwnerId;
+        final boolean isUnplanned = market.hasLostReplica && !market.view.hasAnnouncedStop(replacedId);
+        logEvent(market, Event.Kind.SWAP, nameOf(chain.standbyNodeId(newest)) + " is the standby, and " + nameOf(replacedId) +
+            " is no longer a replica", isUnplanned ? nameOf(replacedId) + " has failed or was slow" : "a planned change", pauseNs);
+        if (isUnplanned)
+        {
+            market.onUnplannedSwap.run();
+        }
     }
 
     private void onOwned(final TrackedMarket market, final long nowNs)
@@ -170,6 +241,8 @@ final class MarketEvents implements OwnerEvents
 
         market.hasBeenLive = false;
         market.isFailover = false;
+        market.isBelowMinimumW = false;
+        market.hasLostReplica = false;
         market.isPaused = false;
         market.isDegraded = false;
     }

@@ -54,7 +54,11 @@ final class MarketGauges
     private final OwnerView owner;
     private final ReplicaView replica;
     private final SecondTimer second;
-    private final MarketDefinition configured;
+    private final MarketRoles roles;
+    /** Null unless this node is a member of a market with followers. */
+    private final FollowerProgressGauge progress;
+    /** Null unless the market has followers. */
+    private final FollowerReportGauges followers;
     private final int heartbeatsMax;
     private final int initialW;
     private int role;
@@ -63,6 +67,7 @@ final class MarketGauges
     private long snapshotTxid;
     private long ackP50Ns;
     private long ackP99Ns;
+    private long unplannedSwapCount;
     /** The owner agent's view at its last refresh. */
     private volatile boolean isOwner;
     private volatile int knownOwnerId;
@@ -80,16 +85,22 @@ final class MarketGauges
         final int nodeId,
         final OwnerView owner,
         final ReplicaView replica,
-        final SecondTimer second)
+        final SecondTimer second,
+        final FollowerReportGauges.Listener listener)
     {
         this.nodeId = nodeId;
         this.owner = owner;
         this.replica = replica;
         this.second = second;
         heartbeatsMax = HEARTBEATS_MAX + 2 * marketCount / ReplicaView.HEARTBEAT_MARKETS_MAX;
-        configured = roles.configured();
+        this.roles = roles;
+        final MarketDefinition configured = roles.configured();
+        progress = roles.isMember(nodeId) ? new FollowerProgressGauge(replica) : null;
+        followers =
+            configured.hasFollowers() ? new FollowerReportGauges(owner, configured.memberNodeIds().size(), listener) : null;
         row = table.add(roles.effective().marketId(), roles.effective().name());
         row.set(MarketField.CONFIGURED_W, configured.w());
+        row.set(MarketField.MINIMUM_W, configured.wMin());
         row.set(MarketField.FAILOVER_AFTER_NS, configured.failoverAfterNs());
         row.set(MarketField.CONFIGURED_OWNER_NODE, configured.ownerNodeId());
         initialW = roles.effective().w();
@@ -99,6 +110,10 @@ final class MarketGauges
         if (isOwner)
         {
             publishOwner();
+        }
+        else if (NEITHER == role && null != progress)
+        {
+            publishFollower(knownOwnerId);
         }
         else
         {
@@ -112,8 +127,14 @@ final class MarketGauges
         return isOwner ? OwnerState.LIVE != owner.state() : !isFollowing;
     }
 
+    /** Counts a swap that a failure has caused. Called on the owner agent's thread. */
+    void onUnplannedSwap()
+    {
+        unplannedSwapCount++;
+    }
+
     /** Publishes the state of a market that another node owns. Called on the journal agent's thread. */
-    void refreshReplica(final OwnerLivenessMonitor ownerLiveness)
+    void refreshReplica(final OwnerLivenessMonitor ownerLiveness, final long nowNs)
     {
         final int followed = replica.ownerNodeId();
         final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
@@ -122,7 +143,13 @@ final class MarketGauges
             return;
         }
 
-        final int state = stateOfStandby(ownerLiveness);
+        if (null != progress)
+        {
+            progress.sample(ownerLiveness, MarketDefinition.NOBODY != spareOfNodeId, nowNs);
+        }
+
+        final boolean isConfirmedFollower = null != progress && progress.isConfirmed();
+        final int state = isConfirmedFollower ? progress.state().code : stateOfStandby(ownerLiveness);
         isFollowing = FOLLOWING == state;
         isNotReplicated = WAITING == state || RELEASED == state || OWNER_SILENT == state;
         final int confirmedBy = isNotReplicated ? spareOfNodeId : MarketDefinition.NOBODY;
@@ -135,9 +162,17 @@ final class MarketGauges
                     return;
                 }
 
-                if (MarketDefinition.NOBODY == confirmedBy)
+                final int ownerNodeId = followsAnother ? followed : knownOwnerId;
+                // A member is a follower until an owner opens a session with it, and again once an owner has no use for it.
+                if (null != progress &&
+                    (isConfirmedFollower || MarketDefinition.NOBODY != confirmedBy || (NEITHER == role && isNotReplicated)))
                 {
-                    publishReplica(state, followsAnother ? followed : knownOwnerId);
+                    publishFollower(MarketDefinition.NOBODY == confirmedBy ? ownerNodeId : confirmedBy);
+                }
+                else if (MarketDefinition.NOBODY == confirmedBy)
+                {
+                    role = null == progress ? role : STANDBY;
+                    publishReplica(state, ownerNodeId);
                 }
                 else
                 {
@@ -173,6 +208,26 @@ final class MarketGauges
         row.publish();
     }
 
+    /** To releases up to 0.3.0, a follower looks like a node without a role. */
+    private void publishFollower(final int ownerNodeId)
+    {
+        final EpochChain chain = replica.chain();
+        final int newest = chain.newestEstablished();
+        setReplicaFields();
+        role = NEITHER;
+        setState(progress.state().code, progress.isUnfedSpare() ? spareW : newest < 0 ? initialW : chain.w(newest),
+            ownerNodeId, chain);
+        if (newest >= 0 && (nodeId == chain.standbyNodeId(newest) || ownerNodeId != chain.ownerNodeId(newest)))
+        {
+            row.set(MarketField.STANDBY_NODE, MarketDefinition.NOBODY); // The local journal is out of date.
+        }
+
+        row.set(MarketField.SPARE, progress.isUnfedSpare() ? 1 : 0);
+        row.set(MarketField.FOLLOWERS, MarketTable.IS_FOLLOWER);
+        progress.write(row, nodeId);
+        row.publish();
+    }
+
     private void setReplicaFields()
     {
         role = OWNER == role || replica.isFollowing(nodeId) ? STANDBY : role;
@@ -200,7 +255,9 @@ final class MarketGauges
         // A standby that is taking over has no standby until its epoch is established.
         row.set(MarketField.STANDBY_NODE, standbyNodeId == ownerNodeId ? MarketDefinition.NOBODY : standbyNodeId);
         row.set(MarketField.ALONE, chain.alone().value());
-        row.set(MarketField.CONFIG_DIFFERS, configured.isKeptAs(chain) ? 0 : 1);
+        row.set(MarketField.CONFIG_DIFFERS, roles.differs(chain) ? 1 : 0);
+        row.set(MarketField.FOLLOWERS, null == followers ? 0 : MarketTable.HAS_FOLLOWERS);
+        row.clearFollowers();
         if (OWNER != role)
         {
             for (final MarketField field : OWNER_ONLY)
@@ -318,6 +375,11 @@ final class MarketGauges
 
     private void publishOwner()
     {
+        if (null != followers && OWNER != role)
+        {
+            followers.onOwned(second.nowNs());
+        }
+
         role = OWNER;
         row.set(MarketField.EPOCH, owner.epoch());
         row.set(MarketField.POSITION, owner.position());
@@ -332,7 +394,14 @@ final class MarketGauges
         row.set(MarketField.STANDBY_SLOW, owner.pollSlowStandby(second.nowNs()) ? 1 : 0);
         row.set(MarketField.ACK_P50_NS, ackP50Ns);
         row.set(MarketField.ACK_P99_NS, ackP99Ns);
-        publish(owner.state().code(), owner.w(), nodeId, owner.chain());
+        row.set(MarketField.UNPLANNED_SWAPS, unplannedSwapCount);
+        setState(owner.state().code(), owner.w(), nodeId, owner.chain());
+        if (null != followers)
+        {
+            followers.write(row, second.nowNs());
+        }
+
+        row.publish();
     }
 
     /**

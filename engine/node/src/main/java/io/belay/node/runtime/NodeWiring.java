@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.clock.HybridLogicalClock;
@@ -505,7 +506,10 @@ public final class NodeWiring implements AutoCloseable
             config.self().id(),
             instance,
             roles.stream().map((role) -> role.effective().name()).toList(),
-            nodeAndCoordinatorNames());
+            nodeAndCoordinatorNames(),
+            config.nodes().values().stream().filter((node) -> !node.site().isEmpty())
+                .collect(Collectors.toMap(NodeConfig.NodeAddress::id, NodeConfig.NodeAddress::site)),
+            roles.stream().mapToInt((role) -> role.configured().memberNodeIds().size()).max().orElse(0));
         live.wakeByMarket(sleepers.owner());
         final Runnable onNearMark = singleReaderNotifier(sleepers.owner());
         final Runnable onOwnerMark = readerNotifier(sleepers.owner());
@@ -517,7 +521,7 @@ public final class NodeWiring implements AutoCloseable
             requirePeers(market);
             final Replication.Views views = replication.addMarket(market);
             final MarketGauges gauge = new MarketGauges(
-                table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond);
+                table, role, roles.size(), config.self().id(), views.owner(), views.replica(), ownerSecond, events::onFollower);
             if (config.plainStreams().contains(market.name()))
             {
                 replication.snapshots().addPlainStream(market.marketId());
@@ -532,10 +536,10 @@ public final class NodeWiring implements AutoCloseable
 
             replication.watermarks(market.marketId()).mirror(live.mirror(row, onNearMark, onOwnerMark, onReplicaMark));
             marketGauges.put(market.marketId(), gauge);
-            events.add(role.configured(), views.owner());
+            events.add(role.configured(), views.owner(), gauge::onUnplannedSwap);
             ownerGauges.add(() -> gauge.refreshOwner(ownerTotals));
             ownerGauges.add(stalenessPublisher(row++, gauge, views));
-            journalGauges.add(() -> gauge.refreshReplica(ownerLiveness));
+            journalGauges.add(() -> gauge.refreshReplica(ownerLiveness, journalSecond.nowNs()));
         }
 
         return table;

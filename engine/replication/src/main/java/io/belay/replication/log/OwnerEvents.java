@@ -25,6 +25,11 @@ public interface OwnerEvents
     {
     }
 
+    /** Called before a standby is replaced by a follower for being slow. */
+    default void onSlowStandby(final long marketId)
+    {
+    }
+
     /**
      * Called when an operator command has ended as DONE, REFUSED or FAILED. The market id is 0 if the command applies to all
      * markets of a node.

@@ -81,6 +81,7 @@ final class FollowerDuties
             nextSlowSwapNs = nowNs + SLOW_SWAP_INTERVAL_NS;
             market.report("standby " + nodes.name(market.standbyNodeId()) + " is slow, and is replaced by follower " +
                 nodes.name(follower.nodeId()) + "; check its disk and network", null);
+            node.events.onSlowStandby(market.log().marketId());
             market.ownerChangeRunner.begin(StandbyAssignment.automatic(market, node, nodes, follower.nodeId()));
         }
     }

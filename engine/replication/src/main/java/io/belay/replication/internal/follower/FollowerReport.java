@@ -82,6 +82,26 @@ public final class FollowerReport
         return null != state;
     }
 
+    /** Returns the time since the last report. It is valid only if there has been one. */
+    public long silentNs(final long nowNs)
+    {
+        return nowNs - reportedNs;
+    }
+
+    /** Returns the time after which a report is outdated. */
+    public long timeoutNs()
+    {
+        return timeoutNs;
+    }
+
+    /** Returns whether the last report showed a log that is no prefix of the owner's, so that its position means nothing. */
+    public boolean hasOtherHistory()
+    {
+        final FollowerState reported = state;
+
+        return FollowerState.DIVERGED == reported || FollowerState.FOREIGN == reported;
+    }
+
     /** Returns the position of the last entry that the node has fsynced. */
     public long position()
     {
