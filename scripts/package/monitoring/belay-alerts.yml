@@ -53,7 +53,8 @@ groups:
           summary: "Job {{ $labels.job }} has no targets: this cluster is not monitored."
           runbook: "/usr/share/doc/belay/manual/runbooks/monitoring-gaps.md#the-job-has-no-targets"
       # Each market is judged by the best available report: from its owner, else from a standby that follows the owner, else
-      # from a standby that has lost contact with the owner. A stalled node's last report does not show that a market is up.
+      # from a standby that has lost contact with the owner, else likewise from a follower. A stalled node's last report does
+      # not show that a market is up.
       # A market without any report is down, unless a node's metrics are unavailable: then BelayMetricsDown or
       # BelayNodeMissing fires instead.
       - alert: BelayMarketsDown
@@ -64,6 +65,9 @@ groups:
             or max by (job, market) (belay_market_info{role="standby",state="FOLLOWING"}
               unless on (job, instance, node) belay_node_stalled == 1)
             or 0 * max by (job, market) (belay_market_info{role="standby",state=~"OWNER_SILENT|WAITING"})
+            or max by (job, market) (belay_market_info{role="follower",state="FOLLOWING"}
+              unless on (job, instance, node) belay_node_stalled == 1)
+            or 0 * max by (job, market) (belay_market_info{role="follower",state="OWNER_SILENT"})
             or 0 * max by (job, market) (belay_expected_market or belay_market_info)
               unless on (job) (up == 0 or belay_expected_node unless on (job, node) belay_node_up)
           ) == 0)
@@ -83,6 +87,14 @@ groups:
         annotations:
           summary: "Markets running degraded (W=1) with their only replica on {{ $labels.node }}: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/standby-down.md"
+      - alert: BelayMarketsBelowMinimumW
+        expr: sum by (job, instance, node) (belay_market_below_minimum_w) > 0
+        for: 15s
+        labels:
+          severity: page
+        annotations:
+          summary: "Markets of {{ $labels.node }} that accept no appends until they have a second replica: {{ $value }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-market-is-below-its-minimum-w"
       - alert: BelayNodeStalled
         expr: belay_node_stalled == 1
         for: 10s
@@ -331,6 +343,54 @@ groups:
         annotations:
           summary: "A slow standby delays appends on {{ $labels.node }}, or keeps a market degraded."
           runbook: "/usr/share/doc/belay/manual/runbooks/slow-or-refused-appends.md#the-standby-lags"
+      # The owner and the follower both report, and either is enough. Without a live owner, BelayMarketsDown fires instead.
+      - alert: BelayFollowerDown
+        expr: |-
+          count by (job, follower) (max by (job, follower, market) (
+            belay_follower_info{state=~"NO_REPORT|WAITING|OWNER_SILENT|AWAITING_SNAPSHOT|FAILED|UNKNOWN"})
+            and on (job, market) belay_market_info{role="owner",state="LIVE"})
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Markets that follower {{ $labels.follower }} does not receive: {{ $value }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-follower-is-down"
+      - alert: BelayFollowerLags
+        expr: |-
+          max by (job, follower) (belay_follower_lag_seconds > 10
+            and on (job, node, market, follower) belay_follower_info{state="BEHIND"})
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Follower {{ $labels.follower }} is {{ $value | humanizeDuration }} behind."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-follower-lags"
+      - alert: BelayFollowerDiverged
+        expr: count by (job, follower) (max by (job, follower, market) (belay_follower_info{state=~"DIVERGED|FOREIGN"}))
+        for: 1m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Markets in which follower {{ $labels.follower }} has another history than the owner: {{ $value }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-follower-has-diverged"
+      # The time allows for a rolling restart that adds the setting.
+      - alert: BelayFollowersNotConfigured
+        expr: max by (job, follower) (belay_follower_info{state="NOT_CONFIGURED"})
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Node {{ $labels.follower }} runs version 0.3 or lacks belay.market.followers, and may ignore w.min."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-node-lacks-the-settings"
+      # Planned restarts do not count. The threshold allows for the extrapolation of increase().
+      - alert: BelayRepeatedSwaps
+        expr: count by (job) (sum by (job, market) (increase(belay_market_unplanned_swaps_total[1h])) > 2.5)
+        for: 0s
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Markets that have lost a replica three or more times in an hour: {{ $value }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#the-standby-keeps-changing"
       - alert: BelayPacketLoss
         expr: rate(belay_link_naks_total[5m]) + rate(belay_link_retransmits_total[5m]) > 0.1
         for: 15m

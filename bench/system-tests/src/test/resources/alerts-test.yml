@@ -1422,3 +1422,130 @@ tests:
       - expr: count(ALERTS{alertname="BelayRedisNearLimit",alertstate="firing"})
         eval_time: 17m
         exp_samples: [{ value: 4 }]
+  - name: Follower gamma replaces the standby, which returns as a follower and catches up
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x9 }
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}
+        values: 1 1 stale 1x6
+      - series: belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="REPAIRING"}
+        values: _ _ 1 stale
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1 1 0 1x6 }
+      - { series: 'belay_market_short_of_disks{job="belay",instance="a",node="alpha",market="M"}', values: 0x9 }
+      - { series: 'belay_market_below_minimum_w{job="belay",instance="a",node="alpha",market="M"}', values: 0 0 1 0x6 }
+      - { series: 'belay_market_unplanned_swaps_total{job="belay",instance="a",node="alpha",market="M"}', values: 0x2 1x6 }
+      - series: belay_market_info{job="belay",instance="c",node="gamma",market="M",role="follower",state="FOLLOWING"}
+        values: 1x2 stale
+      - series: belay_market_info{job="belay",instance="c",node="gamma",market="M",role="standby",state="FOLLOWING"}
+        values: _x3 1x6
+      - { series: 'belay_market_well{job="belay",instance="c",node="gamma",market="M"}', values: 1x9 }
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="gamma",state="FOLLOWING"}
+        values: 1 1 stale
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="beta",state="NO_REPORT"}
+        values: _x2 1 1 stale
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="beta",state="BEHIND"}
+        values: _x4 1 1 stale
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="beta",state="FOLLOWING"}
+        values: _x6 1x3
+      - series: belay_follower_lag_seconds{job="belay",instance="a",node="alpha",market="M",follower="beta"}
+        values: _x2 0 60 120 40 0x3
+    promql_expr_test:
+      - expr: max_over_time(ALERTS{alertstate="firing"}[9m])
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayFollowerDown",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayFollowerLags",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayFollowerDiverged",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayFollowersNotConfigured",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayRepeatedSwaps",alertstate="firing"})
+        eval_time: 9m
+      - expr: count(ALERTS{alertname="BelayMarketsBelowMinimumW",alertstate="firing"})
+        eval_time: 9m
+  - name: One follower does not report, one lags, one has diverged, and the standby runs 0.3.0
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x31 }
+      - { series: 'belay_market_info{job="belay",instance="a",node="alpha",market="M",role="owner",state="LIVE"}', values: 1x31 }
+      - { series: 'belay_market_well{job="belay",instance="a",node="alpha",market="M"}', values: 1x31 }
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="down",state="NO_REPORT"}
+        values: 1x31
+      - series: belay_follower_lag_seconds{job="belay",instance="a",node="alpha",market="M",follower="down"}
+        values: 0+60x31
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="gamma",state="BEHIND"}
+        values: 1x31
+      - { series: 'belay_follower_lag_seconds{job="belay",instance="a",node="alpha",market="M",follower="gamma"}', values: 30x31 }
+      - series: belay_follower_info{job="belay",instance="c",node="gamma",market="M",follower="gamma",state="BEHIND"}
+        values: 1x31
+      - { series: 'belay_follower_lag_seconds{job="belay",instance="c",node="gamma",market="M",follower="gamma"}', values: 29x31 }
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="old",state="DIVERGED"}
+        values: 1x31
+      - series: belay_follower_info{job="belay",instance="a",node="alpha",market="M",follower="beta",state="NOT_CONFIGURED"}
+        values: 1x31
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertname="BelayFollowerDiverged"}', value: 1 }
+      - expr: count(ALERTS{alertname="BelayFollowerDown",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayFollowerLags",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayFollowerDiverged",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayFollowersNotConfigured",alertstate="firing"})
+        eval_time: 29m
+      - expr: count(ALERTS{alertname="BelayFollowersNotConfigured",alertstate="firing"})
+        eval_time: 31m
+        exp_samples: [{ value: 1 }]
+  - name: Three swaps under two owners, and then no standby is left
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 1x8 }
+      - { series: 'belay_market_unplanned_swaps_total{job="belay",instance="a",node="alpha",market="M"}', values: 0 1 1 2x5 }
+      - { series: 'belay_market_unplanned_swaps_total{job="belay",instance="b",node="beta",market="M"}', values: 0x4 1x3 }
+      - series: belay_market_info{job="belay",instance="b",node="beta",market="M",role="owner",state="REPAIRING"}
+        values: _x6 1x2
+      - { series: 'belay_market_well{job="belay",instance="b",node="beta",market="M"}', values: _x6 0x2 }
+      - { series: 'belay_market_short_of_disks{job="belay",instance="b",node="beta",market="M"}', values: 0x8 }
+      - { series: 'belay_market_below_minimum_w{job="belay",instance="b",node="beta",market="M"}', values: 0x5 1x2 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayRepeatedSwaps",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayRepeatedSwaps",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayMarketsBelowMinimumW",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="BelayRepeatedSwaps"}', value: 1 }
+          - { labels: '{alertname="BelayMarketsBelowMinimumW"}', value: 1 }
+          - { labels: '{alertname="BelayMarketsDown"}', value: 1 }
+  - name: Only the exporter of a follower is reachable, and then the follower loses its owner
+    interval: 1m
+    input_series:
+      - { series: 'up{job="belay",instance="a"}', values: 0x9 }
+      - series: belay_market_info{job="belay",instance="c",node="gamma",market="M",role="follower",state="FOLLOWING"}
+        values: 1x2 stale
+      - series: belay_market_info{job="belay",instance="c",node="gamma",market="M",role="follower",state="OWNER_SILENT"}
+        values: _x3 1x6
+      - series: belay_follower_info{job="belay",instance="c",node="gamma",market="M",follower="gamma",state="OWNER_SILENT"}
+        values: _x3 1x6
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="BelayMetricsDown"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="BelayMetricsDown"}', value: 1 }
+          - { labels: '{alertname="BelayMarketsDown"}', value: 1 }

@@ -82,10 +82,11 @@ class MetricsPageTest
     {
         final Cluster cluster = Cluster.withDriver(directory).withStore(Cluster.STORE)
             .with("belay.markets", BTC + ",limits,spare," + CountingMachine.MARKET)
-            .with("belay.kv.limits.markets", "limits,spare");
+            .with("belay.kv.limits.markets", "limits,spare").withGamma().with("belay.market.spare.followers", Cluster.GAMMA);
         closeables.push(cluster);
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);
+        cluster.start(Cluster.GAMMA);
         owner.awaitOwner(BTC, 2);
         cluster.withCoordinators(1).coordinators().start("c1");
         closeables.push(

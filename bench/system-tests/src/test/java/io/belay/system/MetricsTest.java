@@ -172,9 +172,8 @@ class MetricsTest
         assertTrue(open.headers().firstValue("Content-Type").orElseThrow().startsWith("application/openmetrics-text"));
         assertTrue(open.body().contains("# TYPE belay_acks counter\n") && open.body().endsWith("\n# EOF\n"), open::body);
 
-        final List<String> named = Pattern.compile("belay_[a-z][a-z0-9_]*").matcher(Files.readString(
-            MONITORING.resolve("belay-alerts.yml")) + Files.readString(MONITORING.resolve("belay-grafana.json")) +
-            monitoringPages()).results().map(MatchResult::group).distinct().toList();
+        final List<String> named = Pattern.compile("belay_[a-z][a-z0-9_]*").matcher(monitoringTexts()).results()
+            .map(MatchResult::group).filter(FollowerStatusTest.METRIC.asPredicate().negate()).distinct().toList();
         assertTrue(named.size() > 25, named::toString);
         assertEquals(List.of(), named.stream().filter((name) -> !text.contains('\n' + name + '{')).toList());
 
@@ -187,6 +186,13 @@ class MetricsTest
         Programs.assumeInstalled("promtool");
         run(text, "promtool", "check", "metrics");
         run(after, "promtool", "check", "metrics");
+    }
+
+    /** Returns all text that names metrics: the rules, the panels and the manual. */
+    static String monitoringTexts() throws IOException
+    {
+        return Files.readString(MONITORING.resolve("belay-alerts.yml")) +
+            Files.readString(MONITORING.resolve("belay-grafana.json")) + monitoringPages();
     }
 
     /** Returns the text of the manual's pages about monitoring, including all runbooks. */

@@ -167,7 +167,8 @@ class PrometheusTest
         closedLater(new BackupReporter(alpha.directory()))
             .report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 1, System.currentTimeMillis(), 0, "")));
         awaitState("0 0 0 0 0", "");
-        awaitGraphs("each graph has data", (graph) -> query(graph.replace(" > 0", "")).isEmpty());
+        awaitGraphs("each graph of a pair has data",
+            (graph) -> !FollowerStatusTest.METRIC.matcher(graph).find() && query(graph.replace(" > 0", "")).isEmpty());
 
         exporters[0].kill();
         awaitState("1 0 ? 0 1", "BelayMetricsDown");

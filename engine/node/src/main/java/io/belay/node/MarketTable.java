@@ -250,7 +250,7 @@ public final class MarketTable
         }
     }
 
-    /** Reads the names or the sites, given the header field that locates them. The result is empty for a node of an earlier version. */
+    /** Reads the names or the sites that a header field locates. The result is empty for a node of an earlier version. */
     private static Map<Integer, String> names(final UnsafeBuffer buffer, final int headerOffset)
     {
         final Map<Integer, String> names = new HashMap<>();

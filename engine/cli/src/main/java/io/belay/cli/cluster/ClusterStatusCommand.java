@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     exitCodeList = {
         "0:WELL: the cluster is healthy",
         "1:AT RISK: all markets accept appends, but a node, replica, coordinator or required service is unavailable, or a " +
-            "backup is not OK, or a state machine has a problem or no ready standby",
+            "follower or backup is unhealthy, or a state machine has a problem or no ready standby",
         "2:invalid command line or configuration",
         "4:DOWN: a market does not accept appends, a state machine has no primary, or the coordinators have no leader",
         "74:standard output cannot be written"},
@@ -59,7 +59,8 @@ import picocli.CommandLine.Spec;
         "    goes on        it fails over or continues automatically",
         "    stops          it accepts no appends until a node is started or promoted",
         "    stops if NODE  it stops only if that node fails",
-        "    may stop       it stops if the coordinators also lose their quorum",
+        "    may stop       it stops if the coordinators also lose their quorum, or",
+        "                   until a follower that is behind has caught up",
         "    loses data     it has one replica, so losing that disk loses data",
         "",
         "States of a coordinator:",
@@ -68,8 +69,8 @@ import picocli.CommandLine.Spec;
         "  BEHIND         running, but not following the leader",
         "  AWAY           unreachable",
         "",
-        "For the states of a market and of a backup, see 'belay status --help'. UNSURE",
-        "means that the standby follows an owner that has not reported to this command."},
+        "For the states of a market, a follower and a backup, see 'belay status --help'.",
+        "UNSURE means that a node follows an owner that has not reported to this command."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class ClusterStatusCommand implements Callable<Integer>

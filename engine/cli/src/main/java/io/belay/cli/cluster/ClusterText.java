@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.status.BackupTable;
+import io.belay.cli.status.FollowerTable;
 import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
 import io.belay.cli.watch.MarketView;
@@ -39,6 +40,7 @@ final class ClusterText
     /** The width that the MARKET column shares with the three columns that contain a node name. */
     private static final int MARKET_LENGTH_MAX = 44;
     private static final int ENDPOINT_LENGTH_MAX = 22;
+    private static final int FOLLOWER_CELL_LENGTH_MAX = 16;
 
     private final ClusterView view;
     private final ClusterPoller poller;
@@ -74,6 +76,7 @@ final class ClusterText
         }
 
         markets();
+        followers();
         replicas();
         backups();
         placement();
@@ -126,6 +129,20 @@ final class ClusterText
         addMetricColumn.accept("ACK-P99", (node) -> CompactNumbers.time(node.report().value(NodeField.ACK_P99_NS)));
         addMetricColumn.accept("ERRORS", (node) -> CompactNumbers.count(node.report().value(NodeField.ERRORS)));
         table.print(out);
+        if (view.nodes().stream().anyMatch((node) -> !node.site().isEmpty()))
+        {
+            view.nodes().stream().collect(Collectors.groupingBy(NodeView::site, TreeMap::new,
+                Collectors.mapping(NodeView::name, Collectors.joining(", "))))
+                .forEach((site, names) ->
+                    out.println(TerminalText.of((site.isEmpty() ? "no site" : "site " + site) + ": " + names)));
+        }
+    }
+
+    private void followers()
+    {
+        final FollowerTable followers = new FollowerTable(view.followers(), !isAll && view.markets().size() > ROWS_MAX);
+        out.print(followers.isEmpty() ? "" : System.lineSeparator());
+        followers.table((name) -> abbreviate(name, FOLLOWER_CELL_LENGTH_MAX)).print(Paragraph.COLUMNS, out);
     }
 
     private void markets()

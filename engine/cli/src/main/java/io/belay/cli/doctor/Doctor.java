@@ -164,6 +164,8 @@ public final class Doctor
             {
                 add(node, List.of(services(node.config(), probe, isRunning)));
             }
+
+            add(node, FollowerChecks.of(node.config(), isRunning));
             isAnyRunning |= isRunning;
         }
 

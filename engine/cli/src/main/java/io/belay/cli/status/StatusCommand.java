@@ -6,6 +6,7 @@ import io.belay.cli.journal.output.Format;
 import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketBackup;
+import io.belay.node.MarketFollower;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
@@ -43,7 +44,7 @@ import java.util.concurrent.Callable;
     exitCodeList = {
         "0:the node and its markets are healthy",
         "1:a market is not live, follows no owner, or has a slow standby or fewer replicas than configured; " +
-            "a backup is not OK; the disk is " +
+            "a follower is not FOLLOWING; a backup is not OK; the disk is " +
             "full; a background task is blocked; a coordinator is unavailable; or the node is starting or stalled",
         "2:invalid command line or configuration",
         "4:the node or its media driver is not running, or no node has run in the directory",
@@ -76,6 +77,11 @@ import java.util.concurrent.Callable;
         "  BROKEN         entries were lost or not stored, and are requested again",
         "  DIVERGED       this node has entries that the owner lacks; see the owner's",
         "                 errors",
+        "",
+        "Followers have a table of their own, on the owner and on the follower. LAG is",
+        "the committed entries that a follower lacks, TIME the age of the oldest one, and",
+        "SILENT the time since the last message from the other node. Only FOLLOWING is",
+        "healthy; for any other state, a line below the table says what to do.",
         "",
         "Failover:",
         "  HEIR           the failover candidate: the standby that takes over",
@@ -283,7 +289,8 @@ public final class StatusCommand implements Callable<Integer>
 
         return !status.isStalled() && !status.isJournalWaiting() && !status.coordinators().isSilent() &&
             status.coordinators().away().isEmpty() && 0 == status.value(NodeField.BLOCKED_TASKS) &&
-            markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks() && !market.isStandbySlow()) ?
+            markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks() && !market.isStandbySlow() &&
+                market.followers().stream().allMatch(MarketFollower::isWell)) ?
             ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 

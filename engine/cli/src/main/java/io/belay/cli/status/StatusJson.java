@@ -1,5 +1,6 @@
 package io.belay.cli.status;
 
+import io.belay.cli.watch.FollowerJson;
 import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketField;
 import io.belay.node.MetricDefinition;
@@ -200,6 +201,8 @@ public final class StatusJson
             }
         }
 
+        FollowerJson.writeMarket(market, line);
+        FollowerJson.writeFollowers(market.followers(), line);
         if (status.backups().markets().containsKey(market.name()))
         {
             status.backups().markets().get(market.name()).writeTo(line);

@@ -78,6 +78,7 @@ final class StatusScreen
         screen.metrics();
         NodeTasks.of(status).forEach((task) -> screen.line(StatusText.oneLine(task.message())));
         screen.failoverCandidates(markets);
+        FollowerTable.screenLines(markets).forEach(screen::line);
         screen.backups(status.backups().select(markets));
         final List<String> replicaLines = ReplicaTable.screenLines(replicas);
         screen.markets(markets, order, replicaLines.size());

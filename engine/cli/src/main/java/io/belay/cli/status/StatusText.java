@@ -126,6 +126,7 @@ public final class StatusText
 
         NodeTasks.of(status).forEach((task) -> out.println(oneLine(task.message())));
         markets(status, markets, width, out);
+        followers(status.alive() ? markets : List.of(), width, out);
         backups(status.backups().select(markets), width, out);
         readers(status, width, out);
         ReplicaTable.of(replicas).print(width, out);
@@ -251,6 +252,13 @@ public final class StatusText
         return SystemUtil.formatDuration(market.failoverAfterNs());
     }
 
+    private static void followers(final List<NodeStatus.Market> markets, final int width, final PrintWriter out)
+    {
+        final FollowerTable followers = FollowerTable.of(markets);
+        followers.table(StatusText::oneLine).print(width, out);
+        followers.problems().forEach((problem) -> out.println("- " + oneLine(problem)));
+    }
+
     private static void backups(final Map<String, MarketBackup> backups, final int width, final PrintWriter out)
     {
         BackupTable.print(backups, false, (name) -> name, width, out);
@@ -322,7 +330,8 @@ public final class StatusText
 
         if (status.alive() && market.isConfirmedSpare())
         {
-            notes.add("spare: " + market.owner() + " owns it and does not need this node");
+            notes.add(market.isFollower() ? "owner " + market.owner() + " runs version 0.3, or does not list this follower" :
+                "spare: " + market.owner() + " owns it and does not need this node");
         }
 
         if (market.isShortOfDisks())
@@ -330,12 +339,17 @@ public final class StatusText
             notes.add("on one disk only");
         }
 
+        if (market.isBelowMinimumW())
+        {
+            notes.add("BELOW w.min: accepts no appends until a standby has caught up");
+        }
+
         if (market.isStandbySlow())
         {
             notes.add("SLOW STANDBY: check its disk and network");
         }
 
-        if (status.alive() && market.isOwnerSilent())
+        if (status.alive() && market.isOwnerSilent() && !market.isFollower())
         {
             notes.add((status.value(NodeField.LINK_FOREIGN) + status.value(NodeField.LINK_PLAIN) > 0 ?
                 "datagrams were rejected, so the owner may be running with a different secret: check that first. Otherwise " :

@@ -2,6 +2,7 @@ package io.belay.cli.watch;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ public final class ClusterPoller implements AutoCloseable
     private static final long STALE_AFTER_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<String, String> endpoints = new TreeMap<>();
+    private final Map<String, String> sites = new HashMap<>();
     private final List<String> markets;
     private final GroupMembers members;
     private final BelayDriver driver;
@@ -68,6 +70,7 @@ public final class ClusterPoller implements AutoCloseable
             }
 
             endpoints.put(name, settings.text(key, null));
+            sites.put(name, settings.text("belay.node." + name + ".site", ""));
         }
 
         markets = endpoints.isEmpty() ? List.of() :
@@ -124,7 +127,8 @@ public final class ClusterPoller implements AutoCloseable
         return ClusterView.of(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
             endpoints.keySet().stream()
-                .map((name) -> new NodeView(name, endpoints.get(name), reports.get(name), nodeClient.isOldVersion(name)))
+                .map((name) ->
+                    new NodeView(name, endpoints.get(name), reports.get(name), nodeClient.isOldVersion(name), sites.get(name)))
                 .toList(),
             null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
             markets);

@@ -2,6 +2,7 @@ package io.belay.cli.watch;
 
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
+import io.belay.node.MarketFollower;
 import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
@@ -29,13 +30,15 @@ import java.util.stream.Collectors;
  * @param coordinators the coordinators in configuration order; empty if none are configured.
  * @param markets      the markets, sorted by name.
  * @param backups      the backups by market name, for the markets reported by a node that has a cold tier.
+ * @param followers    the followers by market name.
  */
 public record ClusterView(
     Instant time,
     List<NodeView> nodes,
     List<Coordinator> coordinators,
     List<MarketView> markets,
-    Map<String, MarketBackup> backups)
+    Map<String, MarketBackup> backups,
+    Map<String, List<MarketFollower>> followers)
 {
     /**
      * The state of one coordinator.
@@ -74,9 +77,12 @@ public record ClusterView(
         final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
         final List<MarketView> markets = rows.entrySet().stream()
             .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes))
-            .map(new ServiceHealth(nodes)::apply).toList();
+            .map(new ServiceHealth(nodes)::apply)
+            .map((market) -> FollowerHealth.apply(market, rows.get(market.name()))).toList();
+        final Map<String, List<MarketFollower>> followers = new TreeMap<>();
+        markets.forEach((market) -> followers.put(market.name(), FollowerHealth.followersOf(market, rows.get(market.name()))));
 
-        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets));
+        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets), followers);
     }
 
     private static boolean hasLeader(final List<Coordinator> coordinators)
@@ -163,6 +169,11 @@ public record ClusterView(
     {
         line.text("node", node.name());
         line.text("endpoint", node.endpoint());
+        if (!node.site().isEmpty())
+        {
+            line.text("site", node.site());
+        }
+
         line.text("state", node.state());
         if (null != node.report())
         {
@@ -207,8 +218,11 @@ public record ClusterView(
                     line.number(MetricDefinition.of(field).name(), value);
                 }
             }
+
+            FollowerJson.writeMarket(market.row(), line);
         }
 
+        FollowerJson.writeFollowers(followers.get(market.name()), line);
         if (backups.containsKey(market.name()))
         {
             backups.get(market.name()).writeTo(line);

@@ -50,8 +50,8 @@ public record MarketView(
         if (!acceptsAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
-                ClusterHealth.DOWN, "not accepting appends until " + other + " has caught up: start that node if it is down, " +
-                    "or check 'belay status' of " + owner);
+                ClusterHealth.DOWN, "not accepting appends" + (row.isBelowMinimumW() ? " at W=1, below w.min," : "") +
+                    " until " + other + " has caught up: start that node if it is down, or check 'belay status' of " + owner);
         }
 
         if (owners.size() > 1 && acceptsAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
@@ -123,7 +123,8 @@ public record MarketView(
         final String owner = row.owner().isEmpty() ? row.configuredOwner() : row.owner();
         if ("FOLLOWING".equals(row.state()))
         {
-            return new MarketView(name, owner, reporter.getKey(), "UNSURE", null, "", ClusterHealth.AT_RISK,
+            return new MarketView(
+                name, owner, row.isFollower() ? row.standby() : reporter.getKey(), "UNSURE", null, "", ClusterHealth.AT_RISK,
                 "owner " + owner + (oldNodes.contains(owner) ? " runs an earlier version; " : " does not respond to this " +
                     "command, but ") +
                 reporter.getKey() + " still receives its heartbeats");
@@ -137,7 +138,8 @@ public record MarketView(
             return unreported(name, owner, row.standby(), possibleOwners);
         }
 
-        final String next = row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " will take over if permitted" :
+        final String next = row.isFollower() ? " or its standby; a follower may lack acknowledged entries" :
+            row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " will take over if permitted" :
             MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + reporter.getKey() : "";
 
         return new MarketView(name, owner, row.standby(), "NO OWNER", null, "", ClusterHealth.DOWN,

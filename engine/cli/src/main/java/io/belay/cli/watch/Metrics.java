@@ -107,6 +107,7 @@ public final class Metrics
         metrics.tasks();
         metrics.totals();
         metrics.markets();
+        FollowerMetrics.write(running, metrics.out);
         metrics.readers();
         DriverMetrics.write(running, metrics.out);
         coordinators.write(metrics.out);
@@ -234,8 +235,8 @@ public final class Metrics
         }
 
         final List<Labelled<NodeStatus.Market>> owned = markets.stream().filter((market) -> market.source.isOwner()).toList();
-        flag("belay_market_well", "the market is healthy on this node: as the owner it accepts appends, or as the standby it " +
-            "follows the owner and has caught up", markets,
+        flag("belay_market_well", "the market is healthy on this node: as the owner it accepts appends, or as the standby or a " +
+            "follower it follows the owner and has caught up", markets,
             NodeStatus.Market::isWell);
         flag("belay_market_short_of_disks", "the market is running degraded, with fewer replicas than configured", owned,
             NodeStatus.Market::isShortOfDisks);

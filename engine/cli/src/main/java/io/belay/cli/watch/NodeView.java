@@ -16,9 +16,16 @@ import java.util.stream.Stream;
  * @param endpoint     the endpoint at which the node was queried.
  * @param report       the node's report, or null if it did not respond.
  * @param isOldVersion whether the node is reachable, but runs a version that cannot send a report.
+ * @param site         the node's configured site, or empty.
  */
-public record NodeView(String name, String endpoint, NodeReport report, boolean isOldVersion)
+public record NodeView(String name, String endpoint, NodeReport report, boolean isOldVersion, String site)
 {
+    /** Creates the view of a node without a site. */
+    public NodeView(final String name, final String endpoint, final NodeReport report, final boolean isOldVersion)
+    {
+        this(name, endpoint, report, isOldVersion, "");
+    }
+
     /** Creates the view of a node that either sent a report or is unreachable. */
     public NodeView(final String name, final String endpoint, final NodeReport report)
     {

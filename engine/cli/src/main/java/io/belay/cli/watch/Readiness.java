@@ -94,6 +94,12 @@ public final class Readiness
             return unless(market.w() >= configuredW, "is a spare for " + name + ", whose only replica is on " + market.owner());
         }
 
+        if (market.isFollower())
+        {
+            return unless(market.isWell() && market.w() >= configuredW,
+                "follows " + name + ", and cannot replace a replica now (" + market.state() + ", W=" + market.w() + ")");
+        }
+
         if ("-".equals(market.role()))
         {
             // A market that is configured without a standby has no second replica to wait for.
@@ -111,7 +117,8 @@ public final class Readiness
      */
     private static boolean needsCoordinators(final NodeStatus.Market market)
     {
-        return !"-".equals(market.role()) && 2 == market.w() && MayGoAlone.COORDINATORS == market.mayGoAlone();
+        return !"-".equals(market.role()) && !market.isFollower() && 2 == market.w() &&
+            MayGoAlone.COORDINATORS == market.mayGoAlone();
     }
 
     private static Optional<String> unless(final boolean isReady, final String problem)

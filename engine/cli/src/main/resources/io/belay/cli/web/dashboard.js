@@ -74,7 +74,9 @@ function clusterOf(statuses) {
         backup: combinedBackup(statuses, market.market),
         owner: market.role === 'owner' ? node.node : null,
         standby: market.role === 'standby' ? node.node : null,
-        verdict: !node.alive || !isHealthy ? 'down' : market.role === 'owner' && market.w === 1 ? 'at-risk' : 'well',
+        // A follower's own problem does not show that the market is down.
+        verdict: !node.alive || (!isHealthy && market.role !== 'follower') ? 'down' :
+          (market.role === 'owner' && market.w === 1) || market.followers?.some((each) => each.problem) ? 'at-risk' : 'well',
       });
     }
   }
@@ -168,7 +170,7 @@ function card(name, state, verdict, metrics) {
 function drawNodes({ cluster, dated }) {
   const verdicts = { 'UP': 'well', 'OLD VERSION': 'at-risk' };
   const cards = cluster.nodes.map((node) => card(node.node, node.state, verdicts[node.state] ?? 'down', [
-    ['endpoint', node.endpoint],
+    ['endpoint', node.endpoint], ['site', node.site],
     ...node.owns === undefined ? [] : [
       ['uptime', dated && node.state === 'UP' ? time((dated - node.startMs) * 1e6) : undefined],
       ['markets owned', node.owns], ['clients', node.clients],
@@ -199,6 +201,21 @@ function drawMarkets({ cluster }) {
     ['txid', (market) => market.committedTxid, 'number'],
     ['frames/s', (market) => count(rateOf(history.at(-1), market)), 'number'],
     ['history', (market) => history.length > 1 ? curve((sample) => rateOf(sample, market)).svg : ''],
+  ]);
+}
+
+function drawFollowers({ cluster }) {
+  const wanted = $('#filter').value.toLowerCase();
+  const followers = cluster.markets.flatMap((market) => (market.followers ?? []).map((each) => ({ ...each, market: market.market })));
+  const span = (ns) => !Number.isFinite(ns) ? '?' : ns === 0 ? '0 s' : time(ns);
+  $('#followers').hidden = !followers.length;
+  table('#followers', followers.filter((each) => each.market.toLowerCase().includes(wanted))
+    .sort((one, other) => !one.problem - !other.problem), 'None.', [
+    ['follower', (each) => each.follower, 'short'], ['site', (each) => each.site, 'short'], ['market', (each) => each.market, 'short'],
+    ['state', (each) => element('span', each.problem ? 'at-risk' : 'well', each.state), 'short'],
+    ['txid', (each) => each.txid ?? '?', 'number'], ['lag', (each) => each.lag ?? '?', 'number'],
+    ['behind for', (each) => span(each.lagNs), 'number'], ['silent for', (each) => span(each.silentNs), 'number'],
+    ['problem', (each) => each.problem ?? '', 'wide'],
   ]);
 }
 
@@ -318,6 +335,7 @@ function draw(isSaved) {
   chart('#latency', (sample) => sample.p99, time);
   drawNodes(shown);
   drawMarkets(shown);
+  drawFollowers(shown);
   drawBackups(shown);
   drawReplicas(shown);
   drawStores(shown);
@@ -338,7 +356,7 @@ async function follow() {
   setTimeout(follow, 1000);
 }
 
-$('#filter').addEventListener('input', () => shown && [drawMarkets, drawBackups].forEach((drawPart) => drawPart(shown)));
+$('#filter').addEventListener('input', () => shown && [drawMarkets, drawFollowers, drawBackups].forEach((drawPart) => drawPart(shown)));
 const saved = JSON.parse($('#saved').textContent);
 if (saved.length) {
   saved.forEach(addSample);

@@ -90,6 +90,8 @@ class StatusFormatsTest
         values.put(MarketField.STANDBY_SLOW, 0L);
         values.put(MarketField.W, 2L);
         values.put(MarketField.CONFIGURED_W, 2L);
+        values.put(MarketField.MINIMUM_W, 1L);
+        values.put(MarketField.FOLLOWERS, 0L);
         values.put(MarketField.OWNER_NODE, 1L);
         values.put(MarketField.STANDBY_NODE, 2L);
         values.put(MarketField.ALONE, (long)alone.value());

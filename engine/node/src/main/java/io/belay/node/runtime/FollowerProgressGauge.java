@@ -3,7 +3,6 @@ package io.belay.node.runtime;
 import io.belay.node.MarketFollower;
 import io.belay.node.MarketFollower.State;
 import io.belay.node.MarketTable;
-import io.belay.replication.ReplicaView;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.sbe.repair.FollowerState;
 
@@ -14,7 +13,6 @@ final class FollowerProgressGauge
     /** An owner that feeds followers responds to one long before it has confirmed a spare for this time. */
     private static final long NOT_FED_NS = 3_000_000_000L;
 
-    private final ReplicaView replica;
     private final FollowerProgress progress;
     private State state = State.WAITING;
     private boolean hasCaughtUp;
@@ -25,12 +23,12 @@ final class FollowerProgressGauge
     private long caughtUpNs;
     private boolean isUnfedSpare;
     private long unfedSinceNs;
+    private long position;
     private long nowNs;
 
-    FollowerProgressGauge(final ReplicaView replica)
+    FollowerProgressGauge(final FollowerProgress progress)
     {
-        this.replica = replica;
-        progress = replica.followerProgress();
+        this.progress = progress;
     }
 
     /** Returns whether an owner has told this node that it is neither the owner nor the standby, whatever its journal says. */
@@ -50,19 +48,19 @@ final class FollowerProgressGauge
         return state;
     }
 
-    void sample(final OwnerLivenessMonitor ownerLiveness, final boolean isConfirmedSpare, final long sampleNs)
+    void sample(final long durablePosition, final boolean isOwnerSilent, final boolean isConfirmedSpare, final long sampleNs)
     {
+        position = durablePosition;
         nowNs = sampleNs;
         unfedSinceNs = isUnfedSpare ? unfedSinceNs : nowNs;
         isUnfedSpare = isConfirmedSpare && !isConfirmed();
         state = FollowerReportGauges.stateOf(progress.state());
-        if ((State.FOLLOWING == state || State.WAITING == state) && progress.isFollower() &&
-            ownerLiveness.isUnresponsive(replica.ownerNodeId()))
+        if ((State.FOLLOWING == state || State.WAITING == state) && isOwnerSilent)
         {
             state = State.OWNER_SILENT;
         }
 
-        final boolean isMarkReached = replica.durablePosition() >= markPosition;
+        final boolean isMarkReached = position >= markPosition;
         if (State.FOLLOWING != state)
         {
             hasCaughtUp = false;
@@ -71,7 +69,7 @@ final class FollowerProgressGauge
         else if (isMarkReached)
         {
             // The age of a backlog that was there at the first response is unknown.
-            final boolean isCurrent = replica.durablePosition() >= progress.ownerCommittedPosition();
+            final boolean isCurrent = position >= progress.ownerCommittedPosition();
             hasCaughtUp = isCurrent || markPosition > 0;
             caughtUpNs = isCurrent || !hasCaughtUp ? nowNs : markNs;
             markPosition = progress.ownerCommittedPosition();
@@ -81,11 +79,11 @@ final class FollowerProgressGauge
         state = State.FOLLOWING == state && (!hasCaughtUp || nowNs - caughtUpNs > BEHIND_NS) ? State.BEHIND : state;
     }
 
-    void write(final MarketTable.Row row, final int nodeId)
+    void write(final MarketTable.Row row, final int nodeId, final long txid)
     {
         final boolean isLagKnown = State.FOLLOWING == state || State.BEHIND == state;
-        final long lag = Math.max(0, progress.ownerCommittedPosition() - replica.durablePosition());
-        row.addFollower(nodeId, state, replica.durableTxid(),
+        final long lag = Math.max(0, progress.ownerCommittedPosition() - position);
+        row.addFollower(nodeId, state, txid,
             isLagKnown ? lag : MarketFollower.UNKNOWN,
             isLagKnown ? nowNs - caughtUpNs : MarketFollower.UNKNOWN,
             0 == progress.ownerCommittedPosition() ? MarketFollower.UNKNOWN : Math.max(0, nowNs - progress.responseNs()));

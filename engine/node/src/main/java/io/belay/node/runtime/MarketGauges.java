@@ -95,7 +95,7 @@ final class MarketGauges
         heartbeatsMax = HEARTBEATS_MAX + 2 * marketCount / ReplicaView.HEARTBEAT_MARKETS_MAX;
         this.roles = roles;
         final MarketDefinition configured = roles.configured();
-        progress = roles.isMember(nodeId) ? new FollowerProgressGauge(replica) : null;
+        progress = roles.isMember(nodeId) ? new FollowerProgressGauge(replica.followerProgress()) : null;
         followers =
             configured.hasFollowers() ? new FollowerReportGauges(owner, configured.memberNodeIds().size(), listener) : null;
         row = table.add(roles.effective().marketId(), roles.effective().name());
@@ -145,7 +145,8 @@ final class MarketGauges
 
         if (null != progress)
         {
-            progress.sample(ownerLiveness, MarketDefinition.NOBODY != spareOfNodeId, nowNs);
+            final boolean isOwnerSilent = replica.followerProgress().isFollower() && ownerLiveness.isUnresponsive(followed);
+            progress.sample(replica.durablePosition(), isOwnerSilent, MarketDefinition.NOBODY != spareOfNodeId, nowNs);
         }
 
         final boolean isConfirmedFollower = null != progress && progress.isConfirmed();
@@ -224,7 +225,7 @@ final class MarketGauges
 
         row.set(MarketField.SPARE, progress.isUnfedSpare() ? 1 : 0);
         row.set(MarketField.FOLLOWERS, MarketTable.IS_FOLLOWER);
-        progress.write(row, nodeId);
+        progress.write(row, nodeId, replica.durableTxid());
         row.publish();
     }
 

@@ -94,7 +94,7 @@ public final class FollowerReport
         return timeoutNs;
     }
 
-    /** Returns whether the last report showed a log that is no prefix of the owner's, so that its position means nothing. */
+    /** Returns whether the last report showed a log that differs from the owner's, so that its position means nothing. */
     public boolean hasOtherHistory()
     {
         final FollowerState reported = state;
