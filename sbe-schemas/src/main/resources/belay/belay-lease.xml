@@ -11,6 +11,10 @@
       <type name="schemaId" primitiveType="uint16"/>
       <type name="version" primitiveType="uint16"/>
     </composite>
+    <composite name="groupSizeEncoding">
+      <type name="blockLength" primitiveType="uint16"/>
+      <type name="numInGroup" primitiveType="uint16" minValue="0" maxValue="65534"/>
+    </composite>
   </types>
   <!-- 0xA0D0 -->
   <sbe:message name="ReadLeaseRequest" id="41168" description="Owner to replicas: asks them to accept no other owner for 250 ms">
@@ -34,5 +38,18 @@
     <field name="timeMs" id="2" type="int64" description="For a store, the highest timestamp that the sender has issued in a shard"/>
     <field name="fromNodeId" id="3" type="uint16"/>
     <field name="toNodeId" id="4" type="uint16"/>
+  </sbe:message>
+  <!-- 0xA0D3 -->
+  <sbe:message name="ForcedEpochNotice" id="41171" description="Node to node: the market's history has forced promotions">
+    <field name="marketId" id="1" type="uint64"/>
+    <field name="epoch" id="2" type="uint64" description="Newest epoch of that history that the sender knows to be established"/>
+    <field name="originJournalId" id="3" type="uint64" description="Journal in which that history started; 0: unknown"/>
+    <field name="fromNodeId" id="4" type="uint16"/>
+    <field name="toNodeId" id="5" type="uint16"/>
+    <group name="forcedEpochs" id="20" dimensionType="groupSizeEncoding" description="Oldest first">
+      <field name="epoch" id="21" type="uint64"/>
+      <field name="previousEpoch" id="22" type="uint64" description="The epoch before it in that history; 0: none"/>
+      <field name="firstTxid" id="23" type="uint64"/>
+    </group>
   </sbe:message>
 </sbe:messageSchema>

@@ -37,6 +37,9 @@ public final class Features
     /** FollowerStatus, FollowerResponse and FollowerEntries. A node announces it only if it has a market with followers. */
     public static final long FOLLOWERS = 1L << 10;
 
+    /** ForcedEpochNotice, between nodes. */
+    public static final long FORCED_EPOCH_NOTICE = 1L << 11;
+
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
     /** A client's probe: the name in an OpenMarket for market 0. Released nodes respond that they have no such market. */

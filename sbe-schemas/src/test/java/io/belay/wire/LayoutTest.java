@@ -48,6 +48,7 @@ class LayoutTest
         Map.entry("lease/ReadLeaseRequest", 0xA0D0),
         Map.entry("lease/ReadLeaseGrant", 0xA0D1),
         Map.entry("lease/ClockReport", 0xA0D2),
+        Map.entry("lease/ForcedEpochNotice", 0xA0D3),
         Map.entry("repair/EntryBundle", 0xA03F),
         Map.entry("repair/RepairRequest", 0xA0D8),
         Map.entry("repair/RepairResponse", 0xA0D9),

@@ -1,6 +1,7 @@
 package io.belay.wire;
 
 import io.belay.sbe.lease.ClockReportEncoder;
+import io.belay.sbe.lease.ForcedEpochNoticeEncoder;
 import io.belay.sbe.lease.MessageHeaderEncoder;
 import io.belay.sbe.lease.ReadLeaseGrantEncoder;
 import io.belay.sbe.lease.ReadLeaseRequestEncoder;
@@ -22,6 +23,16 @@ final class LeaseSamples
         samples.add("lease/ReadLeaseRequest", this::request);
         samples.add("lease/ReadLeaseGrant", this::grant);
         samples.add("lease/ClockReport", this::clockReport);
+        samples.add("lease/ForcedEpochNotice", this::forcedEpochNotice);
+    }
+
+    private int forcedEpochNotice(final MutableDirectBuffer buffer)
+    {
+        final ForcedEpochNoticeEncoder encoder = new ForcedEpochNoticeEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.marketId(1).epoch(2).originJournalId(3).fromNodeId(4).toNodeId(5)
+            .forcedEpochsCount(1).next().epoch(6).previousEpoch(7).firstTxid(8);
+
+        return encoder.limit();
     }
 
     private int clockReport(final MutableDirectBuffer buffer)

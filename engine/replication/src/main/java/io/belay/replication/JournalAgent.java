@@ -44,6 +44,7 @@ public final class JournalAgent implements Agent
     private final SharedMarketStates sharedStates;
     private final FrameSink sink;
     private boolean isSyncDue;
+    private long fenceChangeCount;
     /** Null unless a market has followers. */
     private FollowerClient followerClient;
 
@@ -150,6 +151,11 @@ public final class JournalAgent implements Agent
         followerClient.addMarket(marketId, core.enableFollowing(marketId, timing, hasRoom, firstSubscription));
     }
 
+    void announceForcedEpochs()
+    {
+        acks.announceForcedEpochs();
+    }
+
     void announceClockReports()
     {
         acks.announceClockReports();
@@ -235,6 +241,12 @@ public final class JournalAgent implements Agent
 
     private int pollInputs()
     {
+        if (fenceChangeCount != sharedStates.fenceChangeCount())
+        {
+            fenceChangeCount = sharedStates.fenceChangeCount();
+            core.onFencesChanged();
+        }
+
         int work = 0;
         for (int i = inbounds.size() - 1; i >= 0; i--)
         {

@@ -16,6 +16,7 @@ import io.belay.replication.feed.OwnerLink;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.feed.WalPublisher;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.fencing.DurableFences;
 import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
@@ -159,6 +160,12 @@ public final class OwnerAgent implements Agent
     void compareClocks(final NodeClocks clocks)
     {
         node.clocks = clocks;
+    }
+
+    /** See {@link Replication#enableFencing}. */
+    void enableFencing(final DurableFences fences)
+    {
+        markets.enableFencing(fences);
     }
 
     /** Sets the event listener. Must be called before the agent starts. */

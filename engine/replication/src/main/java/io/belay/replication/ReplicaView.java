@@ -36,7 +36,8 @@ public final class ReplicaView
         final boolean hasForeignOwner =
             ReplicaState.MATCHED != market.state() && MarketDefinition.NOBODY != market.sharedState.foreignNodeId();
 
-        return hasForeignOwner || Epoch.NONE != market.sharedState.successor() ? 4 : switch (market.state())
+        final boolean hasFencedEntries = ReplicaState.MATCHED != market.state() && market.sharedState.hasFencedEntries();
+        return hasForeignOwner || hasFencedEntries || Epoch.NONE != market.sharedState.successor() ? 4 : switch (market.state())
         {
             case IDLE -> 0;
             case OPENED -> 1;

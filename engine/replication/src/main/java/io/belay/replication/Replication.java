@@ -14,6 +14,7 @@ import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.journal.internal.PendingRepair;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.fencing.DurableFences;
 import io.belay.replication.internal.follower.FollowerClient;
 import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.internal.follower.FollowerStreams;
@@ -183,6 +184,18 @@ public final class Replication
         final OutboundStream wal = streams.wal(nodeId);
         journalAgent.addInbound((listener) -> streams.localWal(nodeId, listener));
         ownerAgent.addLink(nodeId, name, wal);
+    }
+
+    /**
+     * Makes this node tell the others of forced promotions, and give up a market that has continued without it after one. Must be
+     * called after {@link #connect}, and before markets are added.
+     *
+     * @param fences has the fences of earlier processes, and receives the new ones, which the caller must store.
+     */
+    public void enableFencing(final DurableFences fences)
+    {
+        ownerAgent.enableFencing(fences);
+        journalAgent.announceForcedEpochs();
     }
 
     /**

@@ -476,6 +476,10 @@ public final class NodeWiring implements AutoCloseable
         }
 
         replication.connect(names);
+
+        final FenceFile fenceFile = new FenceFile(config.directory(), journal.journalId(), nanoClock, errors);
+        replication.enableFencing(fenceFile.fences());
+        readerAgents.add(fenceFile);
     }
 
     private void wireArbiter(final NodeGauges gauges)

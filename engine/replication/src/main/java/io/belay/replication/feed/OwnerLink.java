@@ -26,6 +26,9 @@ public final class OwnerLink
     boolean hasAnnouncedLeases;
     boolean hasAnnouncedReadiness;
     boolean hasAnnouncedClockReports;
+    boolean hasAnnouncedForcedEpochs;
+    /** Whether the node is new or has returned, and so must be told of all forced promotions again. */
+    public boolean hasMissedForcedEpochs;
     boolean hasAnnouncedFollowers;
     /** Whether the node needs a ClockReport at the next heartbeat, because it is new or the last one was back pressured. */
     public boolean isClockReportDue;
@@ -93,6 +96,12 @@ public final class OwnerLink
     public boolean lacksFollowers()
     {
         return !hasAnnouncedFollowers && isAlive();
+    }
+
+    /** Returns whether the other node is reachable, and accepts ForcedEpochNotice. */
+    public boolean acceptsForcedEpochs()
+    {
+        return hasAnnouncedForcedEpochs && isAlive();
     }
 
     /** Returns whether the other node is reachable, and sends and accepts ClockReport. */

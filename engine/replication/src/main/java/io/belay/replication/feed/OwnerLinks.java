@@ -146,6 +146,7 @@ public final class OwnerLinks
         link.hasAnnouncedReadiness = Features.has(features, Features.RUNNER_READINESS);
         link.hasAnnouncedFollowers = Features.has(features, Features.FOLLOWERS);
         link.hasAnnouncedClockReports = Features.has(features, Features.CLOCK_REPORT);
+        link.hasAnnouncedForcedEpochs = Features.has(features, Features.FORCED_EPOCH_NOTICE);
         final boolean wasAlive = link.isAlive();
         final boolean isNew = link.onHeartbeat(replicaInstance, nowNs);
         if (isNew)
@@ -157,6 +158,7 @@ public final class OwnerLinks
 
             reportReachable(link);
             link.isClockReportDue = true;
+            link.hasMissedForcedEpochs = true;
             link.feeds.forEach((feed) -> feed.market().onStandbyReachable());
         }
 

@@ -6,6 +6,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.Watermarks;
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.wire.Epoch;
@@ -26,6 +27,7 @@ public final class SharedMarketStates
     private final ConcurrentMap<Long, SharedState> statesByMarketId = new ConcurrentHashMap<>();
     private final Queue<SnapshotHead> pendingBases = new ManyToOneConcurrentLinkedQueue<>();
     private final AtomicLong journalCycleCount = new AtomicLong();
+    private final AtomicLong fenceChangeCount = new AtomicLong();
 
     /**
      * The shared state of one market. The owner agent writes through {@link OwnerAgentWriter}, and the journal agent through
@@ -42,6 +44,7 @@ public final class SharedMarketStates
         private final FollowerProgress followerProgress = new FollowerProgress();
         private final AtomicLong newestReportedEpoch = new AtomicLong(Epoch.NONE);
         private volatile FollowerReport[] followerReports = new FollowerReport[0];
+        private volatile HistoryFence historyFence;
         private volatile boolean isOwned;
         private volatile int replicaNodeId = MarketDefinition.NOBODY;
         private volatile long committedTxid;
@@ -110,6 +113,30 @@ public final class SharedMarketStates
         public void onEpochReported(final long epoch)
         {
             newestReportedEpoch.accumulateAndGet(epoch, Math::max);
+        }
+
+        /** Returns the fence of a forced promotion whose history the local journal has not reached yet, or null. */
+        public HistoryFence activeFence()
+        {
+            final HistoryFence fence = historyFence;
+            return null != fence && fence.appliesTo(chain) ? fence : null;
+        }
+
+        /** Returns whether the local journal has entries that the history of an active fence lacks. */
+        public boolean hasFencedEntries()
+        {
+            final HistoryFence fence = activeFence();
+            return null != fence && fence.hasDiverged(chain, durableTxid);
+        }
+
+        /**
+         * Returns whether the local node may own the market only by force. A node that has lost its disk is not fenced by its
+         * own epoch, or while its journal is empty, because it must start a term to restore its log.
+         */
+        public boolean isFenced(final int localNodeId)
+        {
+            final HistoryFence fence = activeFence();
+            return null != fence && !chain.isEmpty() && (localNodeId != Epoch.nodeId(fence.epoch()) || hasFencedEntries());
         }
 
         /** Like {@link #deletedEntriesSummary()}, for one node, which may be a follower. */
@@ -522,6 +549,19 @@ public final class SharedMarketStates
     public void onJournalRepaired()
     {
         statesByMarketId.values().forEach((state) -> state.damageEnd = null);
+    }
+
+    /** Records a forced promotion that a market's local journal lacks. Called by the owner agent. */
+    public void setFence(final long marketId, final HistoryFence fence)
+    {
+        get(marketId).historyFence = fence;
+        fenceChangeCount.incrementAndGet();
+    }
+
+    /** Returns the number of calls of {@link #setFence}. */
+    public long fenceChangeCount()
+    {
+        return fenceChangeCount.get();
     }
 
     /** Returns the state of a market, or null if this node does not know the market. */

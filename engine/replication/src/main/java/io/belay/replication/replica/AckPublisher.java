@@ -315,6 +315,12 @@ public final class AckPublisher implements ReplicaOutput
         features |= Features.REPAIR;
     }
 
+    /** Announces that this node accepts ForcedEpochNotice. */
+    public void announceForcedEpochs()
+    {
+        features |= Features.FORCED_EPOCH_NOTICE;
+    }
+
     /** Announces that this node reports and accepts the readiness of state machines. */
     public void announceReadiness()
     {

@@ -3,6 +3,7 @@ package io.belay.replication.replica;
 import io.belay.journal.CommonPoint;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.follower.FollowerSubscription;
 import io.belay.replication.internal.follower.FollowerTiming;
@@ -219,6 +220,12 @@ final class FollowerMarket implements FollowerSubscription
      */
     private boolean mayFollow(final int ownerNodeId, final long epoch, final long nowNs)
     {
+        final HistoryFence fence = sharedState.activeFence();
+        if (null != fence && epoch < fence.epoch() && sharedState.isFenced(nodeId))
+        {
+            return false;
+        }
+
         final long established = sharedState.newestEstablished();
         if (epoch < Math.max(established, sharedState.newestReportedEpoch()) || (sharedState.isOwned() && epoch == established))
         {

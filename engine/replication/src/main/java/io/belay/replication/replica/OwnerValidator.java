@@ -3,6 +3,7 @@ package io.belay.replication.replica;
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochChain;
 import io.belay.replication.FrameSink;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.sbe.wal.Claim;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
@@ -38,9 +39,32 @@ final class OwnerValidator
             return StateReason.FENCED;
         }
 
+        if (isOfReplacedHistory(market, marketOpenRequest))
+        {
+            return nodeId == marketOpenRequest.ownerNodeId() ? StateReason.NOT_ELIGIBLE : StateReason.OWNED;
+        }
+
         return nodeId == marketOpenRequest.ownerNodeId() ?
             localRejectionReason(market, marketOpenRequest.claim(), marketOpenRequest.chain()) :
             remoteRejectionReason(market, marketOpenRequest.ownerNodeId(), marketOpenRequest.claim(), marketOpenRequest.chain());
+    }
+
+    /** Returns whether an owner would continue a history that a forced promotion has replaced. */
+    private boolean isOfReplacedHistory(final ReplicaMarket market, final MarketOpenRequest request)
+    {
+        final HistoryFence fence = market.sharedState.activeFence();
+        if (null == fence)
+        {
+            return false;
+        }
+
+        if (nodeId == request.ownerNodeId())
+        {
+            return market.sharedState.isFenced(nodeId) && (Claim.FORCED != request.claim() || request.epoch() < fence.epoch());
+        }
+
+        return fence.appliesTo(request.chain()) && request.chain().indexOf(fence.epoch()) < 0 &&
+            !CommonPoint.isOtherCluster(fence.originJournalId(), request.originJournalId());
     }
 
     private StateReason localRejectionReason(final ReplicaMarket market, final Claim claim, final EpochChain ownerChain)

@@ -8,6 +8,7 @@ import io.belay.journal.SnapshotHead;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.replication.FrameSink;
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.internal.follower.FollowerSubscription;
 import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.log.ReplicationException;
@@ -605,13 +606,42 @@ public final class ReplicaCore
         {
             if (market.source == source && ReplicaState.IDLE != market.state())
             {
-                market.resetOwnerCommittedTxid();
-                market.transitionTo(ReplicaState.IDLE);
-                market.sharedStateWriter.setIdle(true);
-                market.source = 0;
-                pendingResponses.queueStatus(market, StateReason.NO_SESSION, ResponseCode.OK, market.session);
+                endSession(market);
             }
         }
+    }
+
+    /** Leaves the owners whose history a forced promotion has replaced, so that nothing more is acknowledged for them. */
+    public void onFencesChanged()
+    {
+        for (final ReplicaMarket market : markets.values())
+        {
+            final HistoryFence fence = market.sharedState.activeFence();
+            if (null != fence && market.sharedState.isFenced(nodeId) && market.sessionEpoch < fence.epoch())
+            {
+                if (ReplicaState.IDLE != market.state())
+                {
+                    endSession(market);
+                }
+
+                if (null != market.follower)
+                {
+                    market.follower.resubscribe();
+                }
+
+                market.ownerNodeId = Epoch.nodeId(fence.epoch());
+                market.sharedStateWriter.follow(market.ownerNodeId, market.fenceEpoch);
+            }
+        }
+    }
+
+    private void endSession(final ReplicaMarket market)
+    {
+        market.resetOwnerCommittedTxid();
+        market.transitionTo(ReplicaState.IDLE);
+        market.sharedStateWriter.setIdle(true);
+        market.source = 0;
+        pendingResponses.queueStatus(market, StateReason.NO_SESSION, ResponseCode.OK, market.session);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.belay.replication.replica;
 import java.util.function.Consumer;
 
 import io.belay.journal.CommonPoint;
+import io.belay.journal.EpochAllocator;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
@@ -231,6 +232,11 @@ public final class ReplicaMarket
      */
     boolean maySupersedeAfter(final long commonPosition, final long commonTxid)
     {
+        if (null != follower && commonTxid < history.lastTxid() && EpochAllocator.isForcedStep(history.lastEpoch(), sessionEpoch))
+        {
+            return false; // The last frames before a forced promotion may have been acknowledged, although no entry says so.
+        }
+
         return commonTxid >= Math.max(confirmedCommittedTxid, history.committedTxid()) &&
             !CommonPoint.isEstablishedFrom(history.chain(), commonPosition + 1);
     }

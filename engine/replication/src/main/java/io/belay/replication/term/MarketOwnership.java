@@ -99,6 +99,12 @@ public abstract class MarketOwnership implements ServedMarket
         return definition.wMin() > 1 ? "accepts no appends" : "runs degraded (W=1)";
     }
 
+    /** Returns whether the market has continued without this node after a forced promotion. */
+    boolean isFenced()
+    {
+        return sharedState.isFenced(node.id());
+    }
+
     /** Returns whether the local journal has a copy of the market that no epoch names, and that may lack acknowledged entries. */
     boolean hasFollowerCopy()
     {
@@ -223,6 +229,12 @@ public abstract class MarketOwnership implements ServedMarket
     {
         return 1 == w && MarketDefinition.NOBODY == partnerNodeId ? Term.degraded(Claim.OWNS, partnerNodeId) :
             replicatedTerm(Claim.OWNS, partnerNodeId);
+    }
+
+    /** Describes the state of a term at W=1, for the response to an operator. */
+    String describeOneReplica()
+    {
+        return isBelowMinimumW() ? "accepting no appends, because w.min=2 requires a standby" : "running on one replica";
     }
 
     /** Returns advice for the operator on how the owned market gets a second replica, or an empty string if it needs none. */

@@ -53,7 +53,7 @@ final class MissingOwnerDetector
             Math.max(sharedState.newestEstablished(), Math.max(newestReportedEpoch, sharedState.newestReportedEpoch()));
         final long heartbeatCount = sharedState.heartbeatCount();
         final boolean hasHeartbeat = heartbeatCount != lastHeartbeatCount && !sharedState.isIdle() && market.isFollowingAnother();
-        final boolean isOwnerless = !hasHeartbeat && Epoch.NONE == sharedState.successor();
+        final boolean isOwnerless = !hasHeartbeat && Epoch.NONE == sharedState.successor() && !market.isFenced();
         lastHeartbeatCount = heartbeatCount;
         if (hasHeartbeat && MarketDefinition.NOBODY == sharedState.foreignNodeId())
         {
@@ -100,7 +100,7 @@ final class MissingOwnerDetector
      */
     OwnershipDecision onHello(final int fromNodeId, final long epoch, final long originJournalId)
     {
-        if (market.isOwner() || Epoch.nodeId(epoch) != node.id())
+        if (market.isOwner() || market.isFenced() || Epoch.nodeId(epoch) != node.id())
         {
             return null;
         }

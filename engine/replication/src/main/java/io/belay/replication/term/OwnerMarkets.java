@@ -6,6 +6,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientSessions;
 import io.belay.replication.client.PendingAppends;
 import io.belay.replication.feed.OwnerLinks;
+import io.belay.replication.internal.fencing.DurableFences;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
@@ -38,6 +39,8 @@ public final class OwnerMarkets
     final PeerShutdownHandler peerShutdowns;
     final MachinePlacement machines;
     final ClockReports clockReports;
+    final ForcedEpochAnnouncer announcer;
+    final ForcedEpochHandler forcedEpochs;
     private final HeapLayout layout = new HeapLayout();
     private int nextQueryIndex;
 
@@ -63,7 +66,17 @@ public final class OwnerMarkets
         shutdown = new GracefulShutdown(node, nodes, links, hasFreeSpace);
         machines = new MachinePlacement(node, nodes, links, byId);
         clockReports = new ClockReports(node, nodes, links, all);
+        announcer = new ForcedEpochAnnouncer(node, nodes, links, all);
+        forcedEpochs = new ForcedEpochHandler(node, nodes, sharedStates);
         peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown, machines);
+    }
+
+    /** Makes this node announce and obey forced promotions. Must be called after peers are added, and before markets are. */
+    public void enableFencing(final DurableFences fences)
+    {
+        forcedEpochs.enable(fences);
+        announcer.enable();
+        nodes.restartInquiry.enable();
     }
 
     /** Adds a market of which this node is or may become a replica. The links and peers must already be registered. */
@@ -78,6 +91,7 @@ public final class OwnerMarkets
         node.marketCount++;
         byId.put(definition.marketId(), market);
         all.add(market);
+        forcedEpochs.onMarketAdded(market);
         market.termStateMachine.start();
         layout.add((list) ->
         {
@@ -109,6 +123,7 @@ public final class OwnerMarkets
     public void checkLiveness(final long nowNs)
     {
         nodes.liveness.tick();
+        nodes.restartInquiry.poll(nowNs);
         if (node.disk().check())
         {
             if (node.disk().isStalled())
@@ -132,6 +147,7 @@ public final class OwnerMarkets
         layout.refresh();
         machines.doPeriodicWork(nowNs);
         clockReports.doPeriodicWork(nowNs);
+        announcer.doPeriodicWork();
         for (int i = all.size() - 1; i >= 0; i--)
         {
             all.get(i).doPeriodicWork(nowNs);

@@ -66,7 +66,8 @@ final class OwnerRules
     {
         final MarketDefinition definition = market.definition;
 
-        return node.id() == definition.ownerNodeId() ? market.resumedTerm(definition.w(), definition.standbyNodeId()) : null;
+        return node.id() == definition.ownerNodeId() && !market.isFenced() ?
+            market.resumedTerm(definition.w(), definition.standbyNodeId()) : null;
     }
 
     /** Returns whether the market has been live on this node since the node started. */
@@ -78,7 +79,7 @@ final class OwnerRules
     /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
     OwnershipDecision onLivenessCheck()
     {
-        if (!failoverCandidate.isDue())
+        if (market.isFenced() || !failoverCandidate.isDue())
         {
             return null;
         }
@@ -231,6 +232,13 @@ final class OwnerRules
     {
         selector.reset();
         isStandbyUnavailable = false;
+    }
+
+    /** Returns whether a restarted node must still wait to hear of forced promotions before it resumes or takes over. */
+    boolean awaitsOtherNodes()
+    {
+        return nodes.restartInquiry.isPending() && Claim.FORCED != market.term.claim() && Claim.HANDED != market.term.claim() &&
+            !market.log().chain().isEmpty();
     }
 
     /** Returns whether the check with the other nodes allows a term to start. The caller polls this method. */

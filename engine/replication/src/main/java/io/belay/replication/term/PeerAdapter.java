@@ -3,6 +3,7 @@ package io.belay.replication.term;
 import io.belay.replication.log.MalformedMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.sbe.lease.ClockReportDecoder;
+import io.belay.sbe.lease.ForcedEpochNoticeDecoder;
 import io.belay.sbe.runner.RunnerReadinessDecoder;
 import io.belay.sbe.wal.HandoverAnswerDecoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -35,6 +36,8 @@ public final class PeerAdapter implements MessageHandler
     private final HandoverAnswerDecoder response = new HandoverAnswerDecoder();
     private final HoldingRequestDecoder statusRequest = new HoldingRequestDecoder();
     private final HoldingDecoder status = new HoldingDecoder();
+    private final io.belay.sbe.lease.MessageHeaderDecoder leaseHeader = new io.belay.sbe.lease.MessageHeaderDecoder();
+    private final ForcedEpochNoticeDecoder forcedEpochNotice = new ForcedEpochNoticeDecoder();
 
     public PeerAdapter(final OwnerNode node, final PeerNodes nodes, final OwnerMarkets markets,
         final MalformedMessages malformedMessages)
@@ -67,6 +70,8 @@ public final class PeerAdapter implements MessageHandler
             case HoldingDecoder.TEMPLATE_ID -> onStatus(status.wrapAndApplyHeader(buffer, offset, header));
             case RunnerReadinessDecoder.TEMPLATE_ID -> markets.machines.onNotice(buffer, offset);
             case ClockReportDecoder.TEMPLATE_ID -> markets.clockReports.onReport(buffer, offset);
+            case ForcedEpochNoticeDecoder.TEMPLATE_ID ->
+                onForcedEpochNotice(forcedEpochNotice.wrapAndApplyHeader(buffer, offset, leaseHeader));
             default -> malformedMessages.add("a node", "unexpected message type");
         }
 
@@ -169,6 +174,21 @@ public final class PeerAdapter implements MessageHandler
         }
     }
 
+    /** Confirms even a notice that does not concern this node, so that it is not repeated. */
+    private void onForcedEpochNotice(final ForcedEpochNoticeDecoder received)
+    {
+        final PeerPublisher sender = nodes.publisher(received.fromNodeId());
+        if (received.toNodeId() == node.id() && null != sender)
+        {
+            sender.status(ForcedEpochAnnouncer.CONFIRMATION_ID, received.marketId(), received.epoch(), 0, 0);
+            final OwnerMarket market = markets.get(received.marketId());
+            if (null != market)
+            {
+                markets.forcedEpochs.onNotice(market, received);
+            }
+        }
+    }
+
     /** Handles a request for this node's replica status, a liveness probe, or a node's query whether it is a spare. */
     private void onStatusRequest(final HoldingRequestDecoder received)
     {
@@ -177,7 +197,14 @@ public final class PeerAdapter implements MessageHandler
         if (received.toNodeId() == node.id() && null != requester && mayRespond)
         {
             final OwnerMarket market = markets.get(received.marketId());
-            if (SpareCheck.REQUEST != received.inquiry())
+            if (RestartInquiry.REQUEST_ID == received.inquiry())
+            {
+                if (markets.announcer.onInquiry(received.fromNodeId(), node.nanoTime()))
+                {
+                    requester.status(RestartInquiry.REQUEST_ID, received.marketId(), 0, 0, 0);
+                }
+            }
+            else if (SpareCheck.REQUEST != received.inquiry())
             {
                 // The request is repeated if the response is lost.
                 final PeerReplicaStatus localStatus = null == market ? PeerReplicaStatus.EMPTY :
@@ -196,6 +223,22 @@ public final class PeerAdapter implements MessageHandler
     }
 
     private void onStatus(final HoldingDecoder received)
+    {
+        if (received.toNodeId() == node.id() && RestartInquiry.REQUEST_ID == received.inquiry())
+        {
+            nodes.restartInquiry.onResponse(received.fromNodeId());
+        }
+        else if (received.toNodeId() == node.id() && ForcedEpochAnnouncer.CONFIRMATION_ID == received.inquiry())
+        {
+            markets.announcer.onConfirmation(received.fromNodeId(), received.marketId(), received.epoch());
+        }
+        else
+        {
+            onMarketStatus(received);
+        }
+    }
+
+    private void onMarketStatus(final HoldingDecoder received)
     {
         final OwnerMarket market = markets.get(received.marketId());
         if (received.toNodeId() != node.id() || null == market || null == nodes.publisher(received.fromNodeId()))

@@ -15,6 +15,7 @@ public final class PeerNodes
     private final Int2ObjectHashMap<String> sites = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
     final OwnerLivenessTracker liveness = new OwnerLivenessTracker(0);
+    final RestartInquiry restartInquiry = new RestartInquiry(this);
     /** The time of the last notice from each node that is shutting down or has a full disk. */
     final Long2LongHashMap shutdownNoticeNs = new Long2LongHashMap(0);
 

@@ -1,6 +1,8 @@
 package io.belay.replication.term;
 
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.sbe.lease.ClockReportEncoder;
+import io.belay.sbe.lease.ForcedEpochNoticeEncoder;
 import io.belay.sbe.runner.RunnerReadinessEncoder;
 import io.belay.sbe.wal.HandoverAnswerEncoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -12,6 +14,8 @@ import io.belay.sbe.wal.OwnerHelloEncoder;
 import io.belay.sbe.wal.PassEncoder;
 import io.belay.transport.OutboundStream;
 import org.agrona.ExpandableArrayBuffer;
+
+import java.util.List;
 
 /**
  * Encodes the messages from this node's owner agent to that of one other node. Each method returns false under back pressure.
@@ -31,6 +35,7 @@ public final class PeerPublisher
     private final HoldingEncoder status = new HoldingEncoder();
     private final io.belay.sbe.lease.MessageHeaderEncoder leaseHeader = new io.belay.sbe.lease.MessageHeaderEncoder();
     private final ClockReportEncoder clockReport = new ClockReportEncoder();
+    private final ForcedEpochNoticeEncoder forcedEpochNotice = new ForcedEpochNoticeEncoder();
     private final io.belay.sbe.runner.MessageHeaderEncoder runnerHeader = new io.belay.sbe.runner.MessageHeaderEncoder();
     private final RunnerReadinessEncoder readiness = new RunnerReadinessEncoder();
 
@@ -125,6 +130,24 @@ public final class PeerPublisher
             .toNodeId(nodeId);
 
         return stream.offer(staging, 0, clockReport.limit());
+    }
+
+    /** Announces one history. The fences differ only in their forced epochs, and there must be at least one. */
+    boolean forcedEpochNotice(final long marketId, final List<HistoryFence> fences)
+    {
+        final ForcedEpochNoticeEncoder.ForcedEpochsEncoder forced = forcedEpochNotice.wrapAndApplyHeader(staging, 0, leaseHeader)
+            .marketId(marketId)
+            .epoch(fences.get(0).epoch())
+            .originJournalId(fences.get(0).originJournalId())
+            .fromNodeId(selfNodeId)
+            .toNodeId(nodeId)
+            .forcedEpochsCount(fences.size());
+        for (final HistoryFence fence : fences)
+        {
+            forced.next().epoch(fence.forcedEpoch()).previousEpoch(fence.previousEpoch()).firstTxid(fence.firstTxid());
+        }
+
+        return stream.offer(staging, 0, forcedEpochNotice.limit());
     }
 
     boolean readiness(final long marketId, final long outputMarketId, final int code)

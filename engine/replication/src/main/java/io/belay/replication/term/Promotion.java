@@ -2,6 +2,7 @@ package io.belay.replication.term;
 
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
@@ -160,6 +161,14 @@ final class Promotion implements OwnerChange
 
     private int claimDegraded()
     {
+        final int replicaNodeId = null == survey ? MarketDefinition.NOBODY : survey.replicaThatCanContinue();
+        if (MarketDefinition.NOBODY != replicaNodeId)
+        {
+            return end(nodes.describe(replicaNodeId) + " responds, and is a replica with every acknowledged append, so no loss " +
+                "is necessary: let it continue, or run 'belay promote --node " + nodes.name(replicaNodeId) + " --market " +
+                market.name() + "'. To promote this node anyway, stop that node first (" + survey + ")", true);
+        }
+
         final PeerReplicaStatus furthestAhead = null == survey ? null : survey.furthestAhead();
         if (null != furthestAhead)
         {
@@ -205,11 +214,7 @@ final class Promotion implements OwnerChange
                 deadlineNs = nowNs + PASS_TIMEOUT_NS;
             }
             case NOT_OWNER, UNKNOWN_MARKET -> isOwnershipDenied = true;
-            case NOT_IN_SYNC ->
-                end(describeOwner() + " owns the market and is running, but this node has not caught up, or the " +
-                "owner itself cannot make progress. 'belay status' on the owner shows which, and why. A node that is RELEASED " +
-                "must first be assigned as the standby; an owner that cannot make progress must first be stopped",
-                true);
+            case NOT_IN_SYNC -> onNotInSync();
             default ->
             {
                 if (!isOwnerShuttingDown) // During a shutdown the request is repeated instead.
@@ -218,6 +223,22 @@ final class Promotion implements OwnerChange
                 }
             }
         }
+    }
+
+    private void onNotInSync()
+    {
+        if (market.hasFollowerCopy())
+        {
+            end(describeOwner() + " owns the market and is running, and this node is only a follower. To move the market " +
+                "without loss, assign this node as the standby, and then hand the market over. An owner that cannot make " +
+                "progress must first be stopped", true);
+            return;
+        }
+
+        end(describeOwner() + " owns the market and is running, but this node has not caught up, or the " +
+        "owner itself cannot make progress. 'belay status' on the owner shows which, and why. A node that is RELEASED " +
+        "must first be assigned as the standby; an owner that cannot make progress must first be stopped",
+        true);
     }
 
     /** Handles another node's replica status. */
@@ -299,7 +320,7 @@ final class Promotion implements OwnerChange
 
             if (null != reply)
             {
-                reply.done(market, 1 == market.w() ? "running on one replica" +
+                reply.done(market, 1 == market.w() ? market.describeOneReplica() +
                     market.describeSecondReplica() + surveySummary : "");
             }
         }

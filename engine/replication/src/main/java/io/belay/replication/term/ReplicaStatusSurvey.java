@@ -1,7 +1,9 @@
 package io.belay.replication.term;
 
+import io.belay.journal.EpochChain;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.OwnerNode;
+import io.belay.sbe.wal.Alone;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
@@ -64,6 +66,36 @@ final class ReplicaStatusSurvey
         }
 
         return selfNodeId == furthestAhead.nodeId() ? null : furthestAhead;
+    }
+
+    /**
+     * Returns a responding replica of the current term that can continue the market without loss, or {@link
+     * MarketDefinition#NOBODY}. Applies only to a node that has a follower's copy, and knows of no newer history.
+     */
+    int replicaThatCanContinue()
+    {
+        final EpochChain chain = market.sharedState().chain();
+        final int newest = chain.newestEstablished();
+        if (!market.definition.hasFollowers() || newest < 0 || market.isFenced())
+        {
+            return MarketDefinition.NOBODY;
+        }
+
+        final int ownerNodeId = chain.ownerNodeId(newest);
+        final int standbyNodeId = 2 == chain.w(newest) ? chain.standbyNodeId(newest) : MarketDefinition.NOBODY;
+        if (selfNodeId == ownerNodeId || selfNodeId == standbyNodeId)
+        {
+            return MarketDefinition.NOBODY;
+        }
+
+        return hasLocalEntries(ownerNodeId) ? ownerNodeId :
+            Alone.OWNER != chain.alone(newest) && hasLocalEntries(standbyNodeId) ? standbyNodeId : MarketDefinition.NOBODY;
+    }
+
+    private boolean hasLocalEntries(final int nodeId)
+    {
+        final PeerReplicaStatus status = responses.get(nodeId);
+        return null != status && !localStatus().isAheadOf(status);
     }
 
     private PeerReplicaStatus localStatus()

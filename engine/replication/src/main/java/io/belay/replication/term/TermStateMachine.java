@@ -6,6 +6,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.replication.feed.Quorum;
 import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.feed.ReplicaSlot;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
@@ -87,7 +88,7 @@ final class TermStateMachine
         return switch (market.state())
         {
             case FOLLOWING, LIVE, PASSING -> 0;
-            case OPENING_OWN -> openLocal(nowNs);
+            case OPENING_OWN -> market.rules.awaitsOtherNodes() ? 0 : openLocal(nowNs);
             case OPENING_STANDBY -> replicas.driveStandby(nowNs) +
                 (replicas.isStandbyReady() && market.rules.mayBegin(nowNs) ? startEpoch() : 0);
             case ESTABLISHING -> replicas.driveStandby(nowNs) + establish();
@@ -298,6 +299,12 @@ final class TermStateMachine
         if (Claim.FORCED == next.claim())
         {
             market.epochs.observe(sharedState.successor());
+            final HistoryFence fence = sharedState.activeFence();
+            if (null != fence)
+            {
+                market.epochs.observe(fence.epoch());
+            }
+
             market.epochs.skipFarAhead();
         }
 
@@ -322,7 +329,7 @@ final class TermStateMachine
         if (OwnerState.PASSING != market.state())
         {
             // A restarted owner is expected to find that its standby has taken over. In PASSING, the step down was requested.
-            market.reportCondition(reason, !market.rules.hasBeenLive());
+            market.reportCondition(reason, !market.rules.hasBeenLive() && !sharedState.hasFencedEntries());
         }
 
         final long nowNs = node.nanoTime();
