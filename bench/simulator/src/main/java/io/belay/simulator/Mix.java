@@ -83,6 +83,8 @@ enum Mix
     CLOCKS(2),
     /** Like SHARDS, with clocks as in CLOCKS. Some jumps reach the timestamps of a shard. */
     SHARDS_CLOCKS(2),
+    /** Like HEIRS, with two spares, which a restarted node asks for forced promotions. */
+    FOUR_NODES(4),
     /** Like ARBITER, with graceful shutdowns, read leases, a follower for each market, and a minimum W of 2. */
     FOLLOWERS(3),
     /** Like RESTARTS, with two followers for each market, one of which is at another site. Markets may run at W=1. */
@@ -125,7 +127,7 @@ enum Mix
     /** Returns whether standbys take over automatically. */
     boolean failsOver()
     {
-        return HEIRS == this || stopsNodes() || isArbitrated();
+        return HEIRS == this || FOUR_NODES == this || stopsNodes() || isArbitrated();
     }
 
     /** Returns whether the coordinators decide which node of a market may run at W=1. */
@@ -209,6 +211,12 @@ enum Mix
         return CLOCKS == this || SHARDS_CLOCKS == this;
     }
 
+    /** Returns whether the nodes announce forced promotions, as in production. The others lack that to keep their runs stable. */
+    boolean fences()
+    {
+        return FOUR_NODES == this || LOST_DISKS == this || COLD == this;
+    }
+
     /** Returns whether the first market is the log of a replicated state machine. */
     boolean hasRunner()
     {
@@ -242,7 +250,7 @@ enum Mix
     /** Returns the site of a node. */
     String siteOf(final int nodeId)
     {
-        return nodeId > SimWorld.GAMMA && !hasRunner() ? "remote" : "";
+        return hasFollowers() && nodeId > SimWorld.GAMMA && !hasRunner() ? "remote" : "";
     }
 
     /** Returns the default mix of a seed. FILES is excluded because it is slow, and others to keep existing seeds stable. */

@@ -60,6 +60,8 @@ enum Property
     LIVE("a rebuild skips discarded entries"),
     /** After a forced promotion or a rebuild, a returning node follows the new owner and adopts its history. */
     FOLLOWS("there is one owner after a forced promotion or rebuild"),
+    /** A node that knows of a forced promotion acknowledges nothing in the replaced history, and keeps its extra entries. */
+    FENCED("a forced promotion fences the nodes that it has bypassed"),
     /**
      * For each frame, all replicas of a store give the same response and reach the same digest, even after a crash or a restore
      * from a snapshot.

@@ -85,6 +85,30 @@ enum Scenario
     EMPTIED_OWNER_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyTheOwner()),
     /** S5: the owner and the standby both have new disks. */
     EMPTIED_REPLICAS_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyBothReplicas()),
+    /** R21: the old pair has run throughout a forced promotion, and is reconnected. */
+    OLD_SITE_RETURNS_FROM_A_PARTITION(Mix.FOUR_NODES, (script) -> script.fencing().returnFromAPartition()),
+    /** R21: the promoted node has died, and the old pair restarts without its fences. */
+    OLD_SITE_RETURNS_TWICE(Mix.FOUR_NODES, (script) -> script.fencing().returnTwice()),
+    /** R21: the disks of the fenced pair are replaced. */
+    OLD_SITE_RETURNS_EMPTY(Mix.FOUR_NODES, (script) -> script.fencing().returnWithEmptyDisks()),
+    /** R22: the new site reaches only the old standby. */
+    OLD_STANDBY_IS_FENCED_FIRST(Mix.FOUR_NODES, (script) -> script.fencing().fenceOnlyTheStandby()),
+    /** R22: the fenced pair restarts while the new site is unreachable. */
+    OLD_SITE_RESTARTS_FENCED(Mix.FOUR_NODES, (script) -> script.fencing().restartWhileFenced()),
+    /** R22: after two forced promotions at the new site, a third is at the fenced one. */
+    OLD_SITE_IS_FORCED_AGAIN(Mix.FOUR_NODES, (script) -> script.fencing().forceTheOldSiteAgain()),
+    /** R22: each side of a partition has a forced promotion. */
+    TWO_NODES_ARE_FORCED_AT_ONCE(Mix.FOUR_NODES, (script) -> script.fencing().forceTwoNodesAtOnce()),
+    /** R22: a pair meets the nodes of another cluster, which has had a forced promotion. */
+    FORCED_IN_ANOTHER_CLUSTER(Mix.FOUR_NODES, (script) -> script.fencing().meetAnotherCluster()),
+    /** R23: the old pair restarts, and the new site responds after 300 ms. */
+    OLD_SITE_RESTARTS_ON_A_SLOW_LINK(Mix.FOUR_NODES, (script) -> script.fencing().restartBesideASlowLink()),
+    /** R23: an owner restarts while both spares are down, and again while they run. */
+    RESTART_WITHOUT_THE_SPARES(Mix.FOUR_NODES, (script) -> script.fencing().restartWithoutTheSpares()),
+    /** FENCED: a follower is to be promoted while the owner, and then the standby, responds. */
+    FOLLOWER_FORCED_BESIDE_A_REPLICA(Mix.FOLLOWERS_SITES, (script) -> script.fencing().promoteFollowerBesideAReplica()),
+    /** FENCED: with w.min=2, the follower is promoted, and both replicas return with one more frame. */
+    FOLLOWER_FORCED_AT_MINIMUM_W(Mix.FOLLOWERS, (script) -> script.fencing().promoteFollowerAtMinimumW()),
     /** ALIVE: the standby's disk is replaced while the owner cannot read a frame that precedes a snapshot. */
     DAMAGED_FRAME_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.ALPHA)),
     /** ALIVE: the same with the roles exchanged. */

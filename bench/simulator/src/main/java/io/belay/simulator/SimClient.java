@@ -37,6 +37,8 @@ final class SimClient
     /** The client id in the journal, which later incarnations keep; 0 for an anonymous client. */
     final long clientId;
     final SimNode node;
+    /** The result, W and text of the last operator command that has ended. */
+    String lastCommandReply = "";
 
     private final SimWorld world;
     private final SimChannel channel;
@@ -346,6 +348,7 @@ final class SimClient
             final String ending = answer.code() + " W=" + answer.w() + " " + answer.text();
             world.trace(() -> "the operator receives: " + ending);
             world.tally().onCommandEnded(ending);
+            lastCommandReply = ending;
         }
         else if (SnapshotPutAnswerDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {

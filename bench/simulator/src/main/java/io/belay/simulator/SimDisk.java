@@ -1,6 +1,7 @@
 package io.belay.simulator;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -8,6 +9,7 @@ import java.util.TreeSet;
 
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
+import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,6 +23,8 @@ final class SimDisk
 
     /** The sequences of the entries that the node cannot read. */
     final NavigableSet<Long> unreadable = new TreeSet<>();
+    /** The stored fences, by market id. */
+    final Map<Long, HistoryFence> fences = new TreeMap<>();
 
     /** Whether a test lets this disk fill up within a batch, as the mix BATCHES does. */
     boolean tearsBatches;

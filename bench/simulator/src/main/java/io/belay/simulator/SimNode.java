@@ -21,6 +21,7 @@ import io.belay.replication.Replication;
 import io.belay.replication.ReplicationStreams;
 import io.belay.replication.internal.clock.ClockGuard;
 import io.belay.replication.internal.clock.NodeClocks;
+import io.belay.replication.internal.fencing.DurableFences;
 import io.belay.replication.internal.follower.FollowerStreams;
 import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.internal.machine.LocalMachine;
@@ -88,6 +89,8 @@ final class SimNode
     private CoordinatorArbiter arbiter;
     private SimSnapshots snapshots;
     private SimRepairs repairs;
+    private DurableFences fences;
+    private int storedFenceCount;
     private FollowerFeedAgent followerFeed;
 
     SimNode(final int nodeId, final SimWorld world, final long nanoOffset)
@@ -164,6 +167,12 @@ final class SimNode
         if (null == owner || world.nowNs() < pauseEndNs || world.nowNs() < journalPauseEndNs)
         {
             return;
+        }
+
+        if (storedFenceCount != fences.changeCount())
+        {
+            storedFenceCount = fences.changeCount();
+            disk.fences.putAll(fences.copy());
         }
 
         if (null != repairs)
@@ -320,6 +329,7 @@ final class SimNode
         final Map<Integer, String> names = new LinkedHashMap<>();
         world.nodes().forEach((node) -> names.put(node.nodeId, "n" + node.nodeId));
         replication.connect(names);
+        enableFencing();
         repairs = Mix.REPAIRS == world.mix() ? connectRepairs() : null;
         for (final MarketDefinition market : world.markets().stream().filter((each) -> !each.equals(unlistedMarket)).toList())
         {
@@ -336,6 +346,16 @@ final class SimNode
         if (null != snapshots)
         {
             world.markets().forEach((market) -> arbiter.files().onChange(market.marketId(), FileFate.MISSING));
+        }
+    }
+
+    private void enableFencing()
+    {
+        fences = new DurableFences(disk.fences);
+        storedFenceCount = 0;
+        if (world.fences())
+        {
+            replication.enableFencing(fences);
         }
     }
 

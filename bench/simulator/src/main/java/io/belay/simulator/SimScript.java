@@ -108,6 +108,11 @@ final class SimScript
         return new SimClockScript(world, this);
     }
 
+    SimFencingScript fencing()
+    {
+        return new SimFencingScript(world, this);
+    }
+
     SimFairnessScript fairness()
     {
         return new SimFairnessScript(world);

@@ -63,6 +63,7 @@ final class SimWorld implements AutoCloseable
     private boolean isLossy;
     private boolean isCalm;
     private boolean isLossAccepted;
+    private boolean isFencingEnabled;
     private long traderCount;
 
     SimWorld(final long seed, final Mix mix, final Trace trace)
@@ -237,6 +238,17 @@ final class SimWorld implements AutoCloseable
     void acceptLoss()
     {
         isLossAccepted = true;
+    }
+
+    /** Makes the nodes announce forced promotions from their next start on, whatever the mix. */
+    void enableFencing()
+    {
+        isFencingEnabled = true;
+    }
+
+    boolean fences()
+    {
+        return isFencingEnabled || mix.fences();
     }
 
     boolean isLossAccepted()
