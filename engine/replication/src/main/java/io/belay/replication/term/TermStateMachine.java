@@ -88,7 +88,7 @@ final class TermStateMachine
         return switch (market.state())
         {
             case FOLLOWING, LIVE, PASSING -> 0;
-            case OPENING_OWN -> market.rules.awaitsOtherNodes() ? 0 : openLocal(nowNs);
+            case OPENING_OWN -> openLocal(nowNs);
             case OPENING_STANDBY -> replicas.driveStandby(nowNs) +
                 (replicas.isStandbyReady() && market.rules.mayBegin(nowNs) ? startEpoch() : 0);
             case ESTABLISHING -> replicas.driveStandby(nowNs) + establish();
@@ -109,6 +109,11 @@ final class TermStateMachine
         if (ReplicaSlot.State.STATED != quorum.local().state())
         {
             return replicas.openLocal(nowNs);
+        }
+
+        if (market.rules.awaitsOtherNodes())
+        {
+            return 0;
         }
 
         if (!market.ownerChangeRunner.isAsExpected() || !replicas.matchLocal())
