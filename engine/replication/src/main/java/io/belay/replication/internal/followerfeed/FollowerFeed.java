@@ -26,8 +26,8 @@ final class FollowerFeed implements AutoCloseable
     private final Long2ObjectHashMap<MarketFeed> byMarketId = new Long2ObjectHashMap<>();
     private final List<MarketFeed> awaitingResponse = new ArrayList<>();
     private final List<MarketFeed> withQueuedEntries = new ArrayList<>();
-    private final JournalScan live;
-    private final JournalScan catchUp;
+    private final FeedScan live;
+    private final FeedScan catchUp;
     private boolean hasWaitingMarkets;
     /** The time at which a market was last found to be streaming. */
     private long activeNs;
@@ -38,8 +38,8 @@ final class FollowerFeed implements AutoCloseable
         this.nodeId = nodeId;
         activeNs = nowNs;
         publisher = new FeedPublisher(context.nodeId(), stream);
-        live = new JournalScan(context, publisher, byMarketId);
-        catchUp = new JournalScan(context, publisher, byMarketId);
+        live = new FeedScan(context, publisher, byMarketId);
+        catchUp = new FeedScan(context, publisher, byMarketId);
     }
 
     void addMarket(final long marketId, final SharedMarketStates.SharedState sharedState, final FollowerReport report)

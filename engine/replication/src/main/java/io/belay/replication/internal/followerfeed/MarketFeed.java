@@ -28,7 +28,7 @@ final class MarketFeed
     private static final int QUEUED_BYTES_MAX = 32 << 20;
 
     /** The scan that reads this market's entries, or null. */
-    JournalScan scan;
+    FeedScan scan;
     boolean isResponseDue;
 
     private final FeedContext context;

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /** Reads the local journal once for all markets that are assigned to this scan. It skips damage, which shows as a gap. */
-final class JournalScan implements EntryHandler
+final class FeedScan implements EntryHandler
 {
     /** A poll ends after this many bytes, so that the other scans and the responses get their turn. */
     private static final int BYTES_PER_POLL = 256 << 10;
@@ -23,7 +23,7 @@ final class JournalScan implements EntryHandler
     private long nowNs;
     private int readBytes;
 
-    JournalScan(final FeedContext context, final FeedPublisher publisher, final Long2ObjectHashMap<MarketFeed> markets)
+    FeedScan(final FeedContext context, final FeedPublisher publisher, final Long2ObjectHashMap<MarketFeed> markets)
     {
         this.context = context;
         this.publisher = publisher;
@@ -89,7 +89,7 @@ final class JournalScan implements EntryHandler
     }
 
     /** Ends this scan. The other one must not be ahead of it. */
-    void passMarketsTo(final JournalScan other)
+    void passMarketsTo(final FeedScan other)
     {
         markets.values().forEach((market) -> market.scan = this == market.scan ? other : market.scan);
         close();
