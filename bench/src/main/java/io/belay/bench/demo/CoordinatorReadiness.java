@@ -60,6 +60,12 @@ final class CoordinatorReadiness
         return new CoordinatorReadiness(cluster, markets, members, nodeId);
     }
 
+    /** Returns a new instance, which waits until a coordinator that has restarted is ready too. */
+    CoordinatorReadiness again()
+    {
+        return afterReplacementOf(NO_NODE);
+    }
+
     /** Starts polling the coordinators on a separate thread. */
     void start()
     {

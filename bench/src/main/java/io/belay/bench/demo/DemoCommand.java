@@ -69,6 +69,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
     private static final List<String> WITH_PULL = List.of("--seed", "--out", "--keep", "--format");
     private static final List<String> WITH_KV = List.of("--shards", "--seed", "--out", "--keep", "--format");
     private static final List<String> WITH_ENGINE = List.of("--orders", "--rate", "--seed", "--out", "--keep", "--format");
+    private static final List<String> WITH_FOLLOWERS = WITH_ENGINE;
 
     @Option(names = "--orders", paramLabel = "FILE", description = "Reads the order events from a LOBSTER message file (CSV; " +
         "spreadsheet exports are accepted). The file is repeated with new order ids, or cut short, to reach --count. " +
@@ -144,6 +145,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         "is a replicated state machine, while the primary and its node are killed. Can be combined only with --orders, " +
         "--rate N (default: 2,000), --seed, --out, --keep and --format.")
     private boolean engine;
+
+    @Option(names = "--followers", description = "Runs the demo of followers. Three nodes with belay.market.w.min=2 take order " +
+        "events, while each is killed in turn. Every acknowledgement must be at W=2 (two replicas). Can be combined only with " +
+        "--orders, --rate N (default: 5,000), --seed, --out, --keep and --format.")
+    private boolean followers;
 
     @Option(names = "--format", paramLabel = "text|json", defaultValue = "text",
         description = "Output format. With json, only the summary is written to standard output, and the verdict to standard " +
@@ -271,6 +277,11 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             return new EngineDemo(config, screen, null == orders ? null : EngineRequests.read(orders));
         }
 
+        if (followers)
+        {
+            return new FollowersDemo(config, screen);
+        }
+
         screen.step("flow", config.flowText());
 
         return new DemoRun(config, screen);
@@ -309,21 +320,15 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
         requireOnly("--pull", WITH_PULL);
         requireOnly("--kv", WITH_KV);
         requireOnly("--engine", WITH_ENGINE);
+        requireOnly("--followers", WITH_FOLLOWERS);
         if (shards && !kv)
         {
             throw usageError("--shards needs --kv");
         }
 
-        if (null != cold && null != rate && (rate < ColdDemo.RATE_MIN || rate > ColdDemo.RATE_MAX))
-        {
-            throw usageError("with --cold, --rate must be from " + ColdDemo.RATE_MIN + " to " + ColdDemo.RATE_MAX);
-        }
-
-        if (engine && null != rate && (rate < EngineDemo.RATE_MIN || rate > EngineDemo.RATE_MAX))
-        {
-            throw usageError("with --engine, --rate must be from " + EngineDemo.RATE_MIN + " to " + EngineDemo.RATE_MAX);
-        }
-
+        requireRate(null != cold, "--cold", ColdDemo.RATE_MIN, ColdDemo.RATE_MAX);
+        requireRate(engine, "--engine", EngineDemo.RATE_MIN, EngineDemo.RATE_MAX);
+        requireRate(followers, "--followers", FollowersDemo.RATE_MIN, FollowersDemo.RATE_MAX);
         if (null != rate && null != speed)
         {
             throw usageError("--rate and --speed are mutually exclusive");
@@ -364,7 +369,7 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             null == orders ? 0 : eventsIn(orders),
             null == seed ? System.nanoTime() & 0xFFFF_FFFFL : seed,
             (int)count,
-            null != rate && !asap ? rate : engine ? EngineDemo.RATE_DEFAULT : null == cold ? RATE_DEFAULT : ColdDemo.RATE_DEFAULT,
+            null != rate && !asap ? rate : defaultRate(),
             asap || null != rate ? 0 : null != speed ? speed : null == orders ? 1 : 0,
             asap,
             IntStream.rangeClosed(1, markets).mapToObj((i) -> String.format(Locale.ROOT, "DEMO-%02d", i)).toList(),
@@ -373,6 +378,20 @@ public final class DemoCommand implements SubCommand, Callable<Integer>
             fault,
             readers,
             sealed);
+    }
+
+    private void requireRate(final boolean isSelected, final String option, final int min, final int max)
+    {
+        if (isSelected && null != rate && (rate < min || rate > max))
+        {
+            throw usageError("with " + option + ", --rate must be from " + min + " to " + max);
+        }
+    }
+
+    private double defaultRate()
+    {
+        return followers ? FollowersDemo.RATE_DEFAULT : engine ? EngineDemo.RATE_DEFAULT :
+            null == cold ? RATE_DEFAULT : ColdDemo.RATE_DEFAULT;
     }
 
     private static Path defaultOut()

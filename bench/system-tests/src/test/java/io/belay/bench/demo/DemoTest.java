@@ -410,6 +410,37 @@ class DemoTest
     }
 
     /** The file has an order from before its start, a hidden execution and a halt. It leaves a bid that never trades. */
+    @Test
+    void shouldRefuseOptionsThatTheDemoOfFollowersCannotUse()
+    {
+        assertEquals(2, demo("--followers", "--kill-owner"));
+        assertEquals(2, demo("--followers", "--rate", "max"));
+
+        assertTrue(err.toString().contains("--followers cannot be combined with --kill-owner:"), err::toString);
+        assertTrue(err.toString().contains("with --followers, --rate must be from 100 to 10000"), err::toString);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAcknowledgeOnlyFromTwoDisksWhenEachOfThreeNodesIsKilled() throws IOException
+    {
+        final Path results = directory.resolve("out");
+
+        assertPassed(demo("--followers", "--rate", "500", "--out", results.toString()));
+
+        final String summary = Files.readString(results.resolve("summary.json"));
+        assertEquals(number(summary, "sent"), number(summary, "acked"));
+        assertEquals(0, number(summary, "ackedAtW1"));
+        for (final String member : List.of("\"pauseMs\": ", "\"entries\": " + number(summary, "acked") + ",",
+            "\"lost\": 0,", "\"writtenAtW1\": 0,"))
+        {
+            assertEquals(3, summary.lines().filter((line) -> line.contains(member)).count(), () -> member + " in " + summary);
+        }
+
+        assertFalse(Files.exists(results.resolve("gamma")), "journals are deleted unless they are asked for");
+        assertNoTraceIn(Path.of("/dev/shm"));
+    }
+
     private Path writeOrders() throws IOException
     {
         return Files.writeString(directory.resolve("orders.csv"), """
