@@ -40,7 +40,7 @@ final class Bank extends ClientThread
     private static BelayStore connect(final Site site)
     {
         final BelayStore.Context context = new BelayStore.Context(SiteSetup.STORE).link(site.link("append"));
-        Site.addresses(site.nodes(), SiteSetup.STORE_PORT).forEach(context::remote);
+        site.addressesForClient(site.nodes(), SiteSetup.STORE_PORT).forEach(context::remote);
 
         return BelayStore.connect(context.connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Wait.TIMEOUT_MS)));
     }

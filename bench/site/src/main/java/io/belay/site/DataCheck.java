@@ -43,6 +43,14 @@ final class DataCheck
         return audit.violations().lines();
     }
 
+    static List<String> twoDisks(final List<Append> appends)
+    {
+        final List<Append> wrong = appends.stream().filter((append) -> append.isDurable() && 2 != append.w()).toList();
+
+        return wrong.isEmpty() ? List.of() :
+            List.of(wrong.size() + " appends were not acknowledged at W=2; the first is " + wrong.get(0));
+    }
+
     static List<String> feed(final List<String> acknowledged, final List<String> stored)
     {
         final Violations violations = new Violations();

@@ -15,15 +15,26 @@ import java.util.stream.Stream;
 enum Event
 {
     RESTART_SERVICE, UPGRADE_APPLICATION, STOP_APPLICATION, ROLL_MACHINES, KILL_MACHINE, REPLACE_DISK, FILL_DISK, DAMAGE_FILE,
-    PARTITION_LINK, SET_CLOCK, ROTATE_SECRET, MOVE_RANGE, STOP_S3;
+    PARTITION_LINK, SET_CLOCK, ROTATE_SECRET, MOVE_RANGE, STOP_S3, KILL_FOLLOWER, FREEZE_FOLLOWER, REPLACE_FOLLOWER;
 
     String word()
     {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns the named events, or all if there are no names. */
-    static List<Event> select(final List<String> words) throws RunException
+    boolean needsFollower()
+    {
+        return KILL_FOLLOWER == this || FREEZE_FOLLOWER == this || REPLACE_FOLLOWER == this;
+    }
+
+    /** Returns the events that can occur in a run. */
+    static List<Event> of(final boolean hasFollowers)
+    {
+        return Stream.of(values()).filter((event) -> hasFollowers || !event.needsFollower()).toList();
+    }
+
+    /** Returns the named events, or all that can occur if there are no names. */
+    static List<Event> select(final List<String> words, final boolean hasFollowers) throws RunException
     {
         final List<String> known = Stream.of(values()).map(Event::word).toList();
         for (final String word : words)
@@ -33,9 +44,14 @@ enum Event
                 throw new RunException(
                     ExitCodes.USAGE, "--only: there is no event '" + word + "'; choose from " + String.join(", ", known));
             }
+
+            if (!hasFollowers && values()[known.indexOf(word)].needsFollower())
+            {
+                throw new RunException(ExitCodes.USAGE, "--only: the event '" + word + "' needs --followers");
+            }
         }
 
-        return Stream.of(values()).filter((event) -> words.isEmpty() || words.contains(event.word())).toList();
+        return of(hasFollowers).stream().filter((event) -> words.isEmpty() || words.contains(event.word())).toList();
     }
 
     /** Returns an endless sequence in which every event occurs once before any is repeated. */

@@ -31,6 +31,19 @@ record Installation(Path root)
         return new Installation(directory);
     }
 
+    /** Installs the program files of a release, given the directory that {@code scripts/baseline} has printed. */
+    static Installation ofRelease(final Path build, final Path directory) throws IOException
+    {
+        SystemProgram.run("sh", "-ec", """
+            PRODUCT=$1
+            ROOT=$1/../../..
+            . "$ROOT/scripts/package/program.sh"
+            put_program "$2"
+            """, "sh", build.toString(), directory.toString());
+
+        return new Installation(directory);
+    }
+
     List<String> belay(final List<String> arguments)
     {
         return Stream.concat(Stream.of(root.resolve("bin/belay").toString()), arguments.stream()).toList();

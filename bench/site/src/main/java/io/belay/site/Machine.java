@@ -26,6 +26,7 @@ final class Machine
 
     private static final Pattern SERVICE_START = Pattern.compile("(\\w+) +\\| starting with pid (\\d+)");
     private static final String UP = "up";
+    private static final String NODE = "node";
 
     private final Shell shell;
     private final FaultControl clock;
@@ -114,12 +115,20 @@ final class Machine
         }
     }
 
+    /** Launches a service without {@code belay up}. Stop it with {@link #stopProgram}. */
+    void launchService(final String name, final List<String> command) throws IOException
+    {
+        running.put(name, shell.start(name, command, RunProcesses.IGNORE));
+    }
+
     void awaitServices() throws IOException, InterruptedException
     {
-        final ChildProcess up = running.get(UP);
-        if (!up.awaitReady(Wait.TIMEOUT_MS))
+        for (final ChildProcess process : running.values())
         {
-            throw new IOException("'belay up' on " + name() + " is not ready: " + up.lastOutput());
+            if (!process.awaitReady(Wait.TIMEOUT_MS))
+            {
+                throw new IOException(process.name() + " is not ready: " + process.lastOutput());
+            }
         }
     }
 
@@ -133,7 +142,7 @@ final class Machine
 
     void startProgram(final String name) throws IOException
     {
-        running.put(name, shell.start(name, programs.get(name).get(), RunProcesses.IGNORE));
+        launchService(name, programs.get(name).get());
     }
 
     boolean isReady()
@@ -169,13 +178,17 @@ final class Machine
         }
     }
 
-    void stop() throws IOException, InterruptedException
+    void stopPrograms() throws IOException, InterruptedException
     {
         for (final String name : programs.keySet())
         {
             stopProgram(name);
         }
+    }
 
+    void stop() throws IOException, InterruptedException
+    {
+        stopPrograms();
         stopProgram(UP);
         servicePids.clear();
     }
@@ -194,6 +207,17 @@ final class Machine
         exiting.forEach(servicePids::remove);
         host().run("kill -s $1 $2", signal, pid);
         Wait.require(() -> servicePids.keySet().containsAll(exiting), () -> "'belay up' has not restarted " + exiting);
+    }
+
+    void restartNode() throws IOException, InterruptedException
+    {
+        restartService(NODE, "TERM");
+    }
+
+    /** Suspends the node's process, or lets it continue. */
+    void freezeNode(final boolean isFrozen)
+    {
+        host().run("kill -s $1 $2", isFrozen ? "STOP" : "CONT", servicePids.get(NODE));
     }
 
     /** Kills all processes, and loses the shared memory and whatever was not fsynced. */

@@ -1,9 +1,12 @@
 package io.belay.site;
 
 import io.belay.bench.result.BenchJson;
+import io.belay.support.child.ChildProcess;
+import org.agrona.CloseHelper;
 import io.belay.support.thread.Daemons;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +23,8 @@ final class Monitor implements AutoCloseable
     private final Site site;
     private final Timeline timeline;
     private final Thread thread = Daemons.create("monitor", this::run);
+    private ChildProcess statusCommand;
+    private boolean isSiteChanging;
     private volatile Workloads workloads;
     private volatile Status status = Status.UNKNOWN;
     private volatile double statusTime;
@@ -29,10 +34,19 @@ final class Monitor implements AutoCloseable
     private record Status(String verdict, List<String> reasons, List<Market> markets)
     {
         static final Status UNKNOWN = new Status(Sample.UNKNOWN, List.of(), List.of());
+
+        boolean isLiveOnTwoDisks()
+        {
+            return SiteSetup.MARKET_COUNT == markets.stream().filter(Market::isLiveOnTwoDisks).count();
+        }
     }
 
-    private record Market(String market, String owner)
+    private record Market(String market, String state, Integer w, String owner, String standby)
     {
+        boolean isLiveOnTwoDisks()
+        {
+            return "LIVE".equals(state) && Integer.valueOf(2).equals(w);
+        }
     }
 
     Monitor(final Site site, final Timeline timeline)
@@ -44,9 +58,25 @@ final class Monitor implements AutoCloseable
     void start() throws IOException
     {
         Prometheus.start(site);
-        site.office().startWithoutLog("status", site.office().installation().belay(
-            List.of("cluster", "status", "--watch", "--format=json", "--interval=1s")), this::onStatusLine);
+        restartStatus();
         thread.start();
+    }
+
+    /** The status command reads the office's configuration only when it starts. */
+    void restartStatus() throws IOException
+    {
+        CloseHelper.close(statusCommand);
+        statusCommand = site.office().startWithoutLog("status", site.office().installation().belay(
+            List.of("cluster", "status", "--watch", "--format=json", "--interval=1s")), this::onStatusLine);
+    }
+
+    /**
+     * While the machines have an old version or different configurations, the site need not be healthy. It has then recovered
+     * once all markets are live at W=2.
+     */
+    void setSiteChanging(final boolean isChanging)
+    {
+        isSiteChanging = isChanging;
     }
 
     private void onStatusLine(final String line)
@@ -75,7 +105,20 @@ final class Monitor implements AutoCloseable
 
     boolean isOwner(final Machine machine, final String market)
     {
-        return status.markets().contains(new Market(market, machine.name()));
+        return status.markets().stream().anyMatch((each) -> each.market().equals(market) && machine.name().equals(each.owner()));
+    }
+
+    /** Waits until the status shows a market at W=2, and returns the member that is neither its owner nor its standby. */
+    Machine follower(final String market) throws IOException, InterruptedException
+    {
+        final List<Market> found = new ArrayList<>();
+        Wait.require(() -> found.addAll(
+            status.markets().stream().filter((each) -> each.market().equals(market) && each.isLiveOnTwoDisks()).toList()),
+            () -> market + " is not live at W=2: " + latest.healthText());
+        final Market roles = found.get(0);
+
+        return site.members().stream().filter((each) -> !each.name().equals(roles.owner()) && !each.name().equals(roles.standby()))
+            .findFirst().orElseThrow();
     }
 
     private void run() throws InterruptedException
@@ -123,10 +166,11 @@ final class Monitor implements AutoCloseable
         Wait.require(() ->
         {
             final Sample sample = latest;
+            final boolean isHealthy = isSiteChanging ? status.isLiveOnTwoDisks() : sample.isWell() && !sample.hasCurrentAlert();
             for (final Machine machine : site.machines())
             {
                 machine.restartExitedPrograms();
-                if (!machine.isReady() || !sample.isWell() || sample.hasCurrentAlert())
+                if (!machine.isReady() || !isHealthy)
                 {
                     lastUnhealthy.set(sample);
                 }

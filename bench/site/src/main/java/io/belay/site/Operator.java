@@ -25,6 +25,8 @@ final class Operator
     /** Long enough for a stall to count as an outage. */
     private static final int CLOCK_ERROR_DURATION_S = HealthCheck.OUTAGE_SECONDS + 5;
     private static final long DAMAGE_OFFSET = 2 << 20;
+    /** A follower replaces a lost replica, which then counts as a follower that is down. */
+    private static final String FOLLOWER_ALERT = "BelayFollowerDown";
 
     private final Site site;
     private final Monitor monitor;
@@ -54,12 +56,15 @@ final class Operator
             case KILL_MACHINE -> killMachine(inTurn(site.machines()));
             case REPLACE_DISK -> replaceDisk(inTurn(site.machines()));
             case FILL_DISK -> fillDisk(inTurn(site.nodes()));
-            case DAMAGE_FILE -> damageFile(inTurn(site.pair()));
+            case DAMAGE_FILE -> damageFile(inTurn(site.members()));
             case PARTITION_LINK -> partition(inTurn(site.nodes()));
             case SET_CLOCK -> setClock(inTurn(site.machines()), 0 == count() % 2 ? CLOCK_ERROR_S : -CLOCK_ERROR_S);
             case ROTATE_SECRET -> rotateSecret();
             case MOVE_RANGE -> moveRange();
             case STOP_S3 -> stopS3();
+            case KILL_FOLLOWER -> killMachine(monitor.follower(SiteSetup.QUOTES));
+            case FREEZE_FOLLOWER -> freezeFollower(monitor.follower(SiteSetup.QUOTES));
+            case REPLACE_FOLLOWER -> replaceFollower(monitor.follower(SiteSetup.QUOTES));
         }
 
         counts.merge(event, 1, Integer::sum);
@@ -104,9 +109,9 @@ final class Operator
 
     private void upgradeApplication() throws IOException, InterruptedException
     {
-        announce("version " + site.installNextEngineVersion() + " of the matching engine, first on the standby");
+        announce("version " + site.installNextEngineVersion() + " of the matching engine, last on the primary");
         for (final Machine machine :
-            site.pair().stream().sorted(Comparator.comparing((each) -> monitor.isOwner(each, SiteSetup.ORDERS))).toList())
+            site.members().stream().sorted(Comparator.comparing((each) -> monitor.isOwner(each, SiteSetup.ORDERS))).toList())
         {
             machine.stopProgram(Site.ENGINE);
             machine.startProgram(Site.ENGINE);
@@ -116,14 +121,14 @@ final class Operator
 
     private void stopApplication() throws IOException, InterruptedException
     {
-        announce("both replicas of the matching engine");
-        for (final Machine machine : site.pair())
+        announce("all replicas of the matching engine");
+        for (final Machine machine : site.members())
         {
             machine.stopProgram(Site.ENGINE);
         }
 
         expectOutage("BelayStateMachineDown");
-        for (final Machine machine : site.pair())
+        for (final Machine machine : site.members())
         {
             machine.startProgram(Site.ENGINE);
         }
@@ -154,7 +159,27 @@ final class Operator
         announce("start " + machine.name() + " on an empty disk");
         machine.stop();
         machine.replaceDisk();
-        expectOutage(site.nodes().contains(machine) ? "BelayMarketsOnOneDisk" : "BelayCoordinatorAway");
+        expectOutage(site.hasFollower() ? FOLLOWER_ALERT :
+            site.nodes().contains(machine) ? "BelayMarketsOnOneDisk" : "BelayCoordinatorAway");
+        machine.start();
+    }
+
+    private void freezeFollower(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("SIGSTOP to the node on " + machine.name());
+        machine.freezeNode(true);
+        expectOutage(FOLLOWER_ALERT);
+        expectProgressWithout(machine);
+        machine.freezeNode(false);
+    }
+
+    private void replaceFollower(final Machine machine) throws IOException, InterruptedException
+    {
+        announce("destroy " + machine.name() + ", and start an empty machine in its place");
+        machine.cutPower();
+        machine.replaceDisk();
+        expectOutage(FOLLOWER_ALERT);
+        expectProgressWithout(machine);
         machine.start();
     }
 
@@ -202,8 +227,7 @@ final class Operator
     private void partition(final Machine machine) throws IOException, InterruptedException
     {
         final List<Machine> others = site.machines().stream().filter((other) -> !other.equals(machine)).toList();
-        final List<Machine> unreachable = random.nextBoolean() ? others :
-            List.of(oneOf(others.stream().filter(site.nodes()::contains).toList()));
+        final List<Machine> unreachable = random.nextBoolean() ? others : List.of(peerOf(machine, others));
         announce(machine.name() + " from " + unreachable.stream().map(Machine::name).collect(Collectors.joining(" and ")));
         for (final Machine other : unreachable)
         {
@@ -211,13 +235,22 @@ final class Operator
             other.host().dropPacketsFrom(machine.host());
         }
 
-        expectOutage("BelayMarketsOnOneDisk", "BelayMarketsDown");
+        expectOutage(site.hasFollower() ? FOLLOWER_ALERT : "BelayMarketsOnOneDisk", "BelayMarketsDown");
         if (unreachable.size() > 1)
         {
             expectProgressWithout(machine);
         }
 
         site.healNetwork();
+    }
+
+    /** Returns a node with which a machine replicates. A standby and a follower replicate only with their owner. */
+    private Machine peerOf(final Machine machine, final List<Machine> others)
+    {
+        final List<Machine> nodes = others.stream().filter(site.nodes()::contains).toList();
+
+        return !site.hasFollower() || monitor.isOwner(machine, SiteSetup.QUOTES) ? oneOf(nodes) :
+            nodes.stream().filter((node) -> monitor.isOwner(node, SiteSetup.QUOTES)).findFirst().orElse(nodes.get(0));
     }
 
     private void setClock(final Machine machine, final int seconds) throws IOException, InterruptedException

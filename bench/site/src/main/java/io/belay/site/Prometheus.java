@@ -8,11 +8,13 @@ import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -64,24 +66,18 @@ final class Prometheus
     static Set<String> firingAlerts() throws IOException
     {
         final Set<String> names = new TreeSet<>();
-        final URLConnection connection = URI.create("http://" + ADDRESS + "/api/v1/rules").toURL().openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(TIMEOUT_MS);
-        try (InputStream in = connection.getInputStream())
+        for (final Group group : get("rules").groups())
         {
-            for (final Group group : BenchJson.ofLine(new String(in.readAllBytes(), UTF_8), Response.class).data().groups())
+            for (final Rule rule : group.rules())
             {
-                for (final Rule rule : group.rules())
+                if (!"ok".equals(rule.health()))
                 {
-                    if (!"ok".equals(rule.health()))
-                    {
-                        throw new IOException("the rule " + rule.name() + " has not been evaluated: " + rule.lastError());
-                    }
+                    throw new IOException("the rule " + rule.name() + " has not been evaluated: " + rule.lastError());
+                }
 
-                    if ("firing".equals(rule.state()))
-                    {
-                        names.add(rule.name());
-                    }
+                if ("firing".equals(rule.state()))
+                {
+                    names.add(rule.name());
                 }
             }
         }
@@ -89,11 +85,35 @@ final class Prometheus
         return names;
     }
 
+    /** Returns the current values of an expression, by their labels. The caller must be in the office's network. */
+    static Map<Map<String, String>, Double> query(final String expression) throws IOException
+    {
+        return get("query?query=" + URLEncoder.encode(expression, UTF_8)).result().stream()
+            .collect(Collectors.toMap(Series::metric, (series) -> Double.valueOf(series.value().get(1).toString())));
+    }
+
+    private static Data get(final String request) throws IOException
+    {
+        final URLConnection connection =
+            URI.create("http://" + ADDRESS + "/api/v1/" + request).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setConnectTimeout(TIMEOUT_MS);
+        connection.setReadTimeout(TIMEOUT_MS);
+        try (InputStream in = connection.getInputStream())
+        {
+            return BenchJson.ofLine(new String(in.readAllBytes(), UTF_8), Response.class).data();
+        }
+    }
+
     private record Response(Data data)
     {
     }
 
-    private record Data(List<Group> groups)
+    private record Data(List<Group> groups, List<Series> result)
+    {
+    }
+
+    /** The list has a time and a value. */
+    private record Series(Map<String, String> metric, List<Object> value)
     {
     }
 

@@ -18,7 +18,7 @@ final class RedisWriter extends ClientThread
     private static final long PAUSE_MS = 300;
     private static final int TIMEOUT_MS = 3_000;
 
-    private final List<Machine> machines;
+    private final Site site;
     private final String name;
     private final List<String> acknowledged = Collections.synchronizedList(new ArrayList<>());
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
@@ -28,8 +28,8 @@ final class RedisWriter extends ClientThread
     {
         super("redis", timeline);
         this.name = name;
-        machines = site.nodes();
-        machines.forEach((machine) -> counts.put(workload(machine), 0L));
+        this.site = site;
+        site.nodes().forEach((machine) -> counts.put(workload(machine), 0L));
     }
 
     private static String workload(final Machine machine)
@@ -42,7 +42,9 @@ final class RedisWriter extends ClientThread
     {
         for (int turn = 0; continuesAfter(PAUSE_MS); turn++)
         {
+            final List<Machine> machines = site.nodes();
             final Machine machine = machines.get(turn % machines.size());
+            counts.putIfAbsent(workload(machine), 0L);
             try (Jedis redis = new Jedis(machine.host().address(), SiteSetup.REDIS_PORT, TIMEOUT_MS))
             {
                 redis.auth(SiteSetup.REDIS_PASSWORD);

@@ -46,7 +46,7 @@ final class RemoteReader extends ClientThread
     void run() throws InterruptedException
     {
         try (BelayReader reader = BelayReader.connect(new BelayReader.Context()
-            .from(String.join(",", Site.addresses(site.pair(), SiteSetup.READER_PORT))).link(site.link("read"))
+            .from(String.join(",", site.addressesForClient(site.pair(), SiteSetup.READER_PORT))).link(site.link("read"))
             .markets(SiteSetup.MARKETS.toArray(String[]::new)).positions(positions)))
         {
             do

@@ -1,5 +1,6 @@
 package io.belay.site;
 
+import io.belay.bench.command.SiteCommand;
 import io.belay.bench.network.Network;
 import io.belay.crash.FaultControl;
 import io.belay.crash.FaultLibrary;
@@ -22,12 +23,16 @@ final class Site
     private final List<Machine> machines = new ArrayList<>();
     private final Shell office;
     private final S3Server s3;
-    private final int nodeCount;
+    private final boolean getsFollower;
+    private volatile boolean hasFollower;
+    private volatile int nodeCount;
     private int engineVersion = 1;
 
-    Site(final Network network, final int nodeCount, final Installation installation, final Timeline timeline) throws IOException
+    Site(final Network network, final SiteCommand.Plan plan, final Installation installation, final Timeline timeline)
+        throws IOException
     {
-        this.nodeCount = nodeCount;
+        nodeCount = plan.nodes();
+        getsFollower = plan.hasFollowers();
         this.network = network;
         final FaultLibrary library = FaultLibrary.compile(installation.root());
         for (final String name : MACHINES)
@@ -39,9 +44,14 @@ final class Site
 
         office = new Shell(network.host(OFFICE), installation, timeline, List.of());
         s3 = new S3Server(office);
-        pair().forEach((machine) -> machine.install(ENGINE, () -> installation.java("belay-site.jar", EngineMain.class.getName(),
-            machine.host().address(), machine.disk().toString(), Integer.toString(engineVersion))));
+        pair().forEach(this::installEngine);
         healNetwork();
+    }
+
+    private void installEngine(final Machine machine)
+    {
+        machine.install(ENGINE, () -> machine.shell().installation().java("belay-site.jar", EngineMain.class.getName(),
+            machine.host().address(), machine.disk().toString(), Integer.toString(engineVersion)));
     }
 
     List<Machine> machines()
@@ -55,10 +65,41 @@ final class Site
         return machines.subList(0, nodeCount);
     }
 
-    /** Returns the machines that store the {@linkplain SiteSetup#MARKETS workloads' markets}, and run the matching engine. */
+    /** Returns the configured owners and standbys of the {@linkplain SiteSetup#MARKETS workloads' markets}. */
     List<Machine> pair()
     {
         return machines.subList(0, 2);
+    }
+
+    Machine third()
+    {
+        return machines.get(2);
+    }
+
+    /** Returns the machines that store the workloads' markets, and run the matching engine. */
+    List<Machine> members()
+    {
+        return hasFollower ? machines : pair();
+    }
+
+    boolean hasFollower()
+    {
+        return hasFollower;
+    }
+
+    /** Records that the third machine, whose services are running, has become a member, and starts the matching engine on it. */
+    void addFollower() throws IOException
+    {
+        installEngine(third());
+        third().startPrograms();
+        nodeCount = machines.size();
+        hasFollower = true;
+    }
+
+    /** Returns the addresses for a client of some machines. It keeps them for the whole run, so they include a later follower. */
+    List<String> addressesForClient(final List<Machine> servers, final int port)
+    {
+        return addresses(getsFollower ? machines : servers, port);
     }
 
     Shell office()

@@ -56,7 +56,7 @@ public final class SiteMain
 
     private static boolean run(final SiteCommand.Plan plan) throws RunException, IOException, InterruptedException
     {
-        final List<Event> events = Event.select(plan.only());
+        final List<Event> events = Event.select(plan.only(), plan.hasFollowers());
         final Path directory = Path.of(plan.directory());
         RunDirectories.requireEmpty(directory);
         if (plan.directory().matches(".*[ :].*"))
@@ -75,8 +75,8 @@ public final class SiteMain
         final Path logFile = Files.createDirectories(directory).resolve("site.log");
         try (PrintWriter log = new PrintWriter(Files.newBufferedWriter(logFile), true))
         {
-            final Timeline timeline =
-                new Timeline(out, log, ExpectedFailures.parse(SiteReport.resource("expected-failures.txt")));
+            final Timeline timeline = new Timeline(
+                out, log, Check.of(plan.hasFollowers()), ExpectedFailures.parse(SiteReport.resource("expected-failures.txt")));
             timeline.begin("install", "Belay from its tar file; the log of all processes is " + logFile);
             runSite(plan, events, timeline);
             SiteReport.print(timeline, out);
@@ -91,6 +91,8 @@ public final class SiteMain
     {
         final Path directory = Path.of(plan.directory()).toRealPath(); // A link would lead out of a host's mounts.
         final Installation installation = Installation.create(Path.of(plan.sourceTree()), directory.resolve("belay"));
+        final Installation release =
+            plan.hasFollowers() ? Installation.ofRelease(Path.of(plan.release()), installation.root().resolve("release")) : null;
         try (Network network = Network.create(directory, Network.Family.IPV4,
             Stream.concat(Site.MACHINES.stream(), Stream.of(Site.OFFICE)).toArray(String[]::new)))
         {
@@ -100,7 +102,7 @@ public final class SiteMain
             }
 
             network.host(Site.OFFICE).enter();
-            new SiteRun(plan, new Site(network, plan.nodes(), installation, timeline), timeline).run(events);
+            new SiteRun(plan, new Site(network, plan, installation, timeline), release, timeline).run(events);
         }
         finally
         {

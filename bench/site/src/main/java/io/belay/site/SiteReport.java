@@ -22,7 +22,7 @@ final class SiteReport
     static void print(final Timeline timeline, final PrintWriter out)
     {
         out.println();
-        for (final Check check : Check.values())
+        for (final Check check : timeline.checks())
         {
             final String coverage = timeline.coverage(check);
             out.printf("%-16s %s%s%n", timeline.outcome(check).text(), check.claim,
@@ -44,12 +44,13 @@ final class SiteReport
         }
 
         return resource("report.html").replace("\"the run\"", BenchJson.script(BenchJson.object(
-            "command", "belay bench site --duration " + plan.seconds() + "s --seed " + plan.seed() + " --nodes " + plan.nodes() +
+            "command", "belay bench site --duration " + plan.seconds() + "s --seed " + plan.seed() +
+                (plan.hasFollowers() ? " --followers" : " --nodes " + plan.nodes()) +
                 (plan.only().isEmpty() ? "" : " --only " + String.join(",", plan.only())),
             "cores", Runtime.getRuntime().availableProcessors(),
             "javaOptions", Shell.JAVA_OPTIONS,
             "hasPassed", timeline.hasPassed(),
-            "checks", Stream.of(Check.values())
+            "checks", timeline.checks().stream()
                 .map((check) -> List.of(timeline.outcome(check).text(), check.claim, timeline.coverage(check))).toList(),
             "failures", timeline.failures(),
             "steps", rows,

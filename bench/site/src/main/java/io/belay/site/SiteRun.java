@@ -24,6 +24,7 @@ final class SiteRun
     /** The journals need some minutes to reach their size limit, so only a longer run is judged as a whole. */
     private static final int WARM_UP_SECONDS = 300;
     private static final int QUIET_SECONDS_MIN = 30;
+    private static final int ALL_EVENTS_SECONDS = 1800;
     private static final long READER_TIMEOUT_MS = 30_000;
 
     private final SiteCommand.Plan plan;
@@ -31,6 +32,10 @@ final class SiteRun
     private final Timeline timeline;
     private final Monitor monitor;
     private final EngineRequests requests;
+    /** Null in a run without followers. */
+    private final Upgrade upgrade;
+    /** Null until the site has a follower, and w.min=2 is in force. */
+    private FollowerCheck followers;
     private Workloads load;
     private int loadCount;
 
@@ -40,13 +45,15 @@ final class SiteRun
         void run() throws IOException, InterruptedException;
     }
 
-    SiteRun(final SiteCommand.Plan plan, final Site site, final Timeline timeline)
+    /** @param release the version with which a run with followers begins. */
+    SiteRun(final SiteCommand.Plan plan, final Site site, final Installation release, final Timeline timeline)
     {
         this.plan = plan;
         this.site = site;
         this.timeline = timeline;
         monitor = new Monitor(site, timeline);
         requests = new EngineRequests(null, plan.seed());
+        upgrade = plan.hasFollowers() ? new Upgrade(site, release, monitor, timeline) : null;
     }
 
     void run(final List<Event> events) throws IOException, InterruptedException
@@ -101,10 +108,19 @@ final class SiteRun
 
     private void start() throws IOException, InterruptedException
     {
-        timeline.begin("start", "'belay init', and 'belay up' on " + String.join(", ", Site.MACHINES));
-        SiteSetup.configure(site);
+        timeline.begin("start", (null == upgrade ? "'belay init', and 'belay up'" : "the services of version 0.3.0") + " on " +
+            String.join(", ", Site.MACHINES));
         site.s3().start();
-        site.startServices();
+        if (null == upgrade)
+        {
+            SiteSetup.installFirewalls(site, SiteSetup.configure(site));
+            site.startServices();
+        }
+        else
+        {
+            upgrade.startRelease();
+        }
+
         monitor.start();
         startEngine();
         Bank.openAccounts(site);
@@ -113,7 +129,7 @@ final class SiteRun
 
     private void startEngine() throws IOException, InterruptedException
     {
-        for (final Machine machine : site.pair())
+        for (final Machine machine : site.members())
         {
             machine.startProgram(Site.ENGINE);
         }
@@ -130,15 +146,14 @@ final class SiteRun
 
     private void runEvents(final List<Event> events) throws IOException, InterruptedException
     {
-        final double start = timeline.now();
         final long quietSeconds = Math.max(QUIET_SECONDS_MIN, plan.seconds() / 5);
+        final double end = timeline.now() + plan.seconds() - quietSeconds;
         final Operator operator = new Operator(site, monitor, timeline, plan.seed());
-        final Iterator<Event> sequence = Event.sequence(events, plan.seed());
-        int count = 0;
-        for (; timeline.now() - start < plan.seconds() - quietSeconds; count++)
-        {
-            checkingOutages(() -> operator.perform(sequence.next()));
-        }
+        final String before = null == upgrade ? "" : upgradeToFollowers(operator, events, (end - timeline.now()) / 3);
+        final double start = timeline.now();
+        // The upgrade may have used up the time. A long run then still has every event, and a short one has one.
+        final int countMin = null == upgrade ? 0 : plan.seconds() >= ALL_EVENTS_SECONDS ? events.size() : 1;
+        final String coverage = before + perform(operator, events, end, countMin);
 
         // Restarts hide the leaks of a process, and a period without events hides the leaks that events cause.
         final boolean isLong = timeline.now() - start >= 3 * WARM_UP_SECONDS;
@@ -148,11 +163,45 @@ final class SiteRun
         }
 
         runWithoutEvents(quietSeconds);
-        timeline.complete(Check.RECOVERY,
-            count + " events, of " + Math.min(count, events.size()) + " of the " + Event.values().length + " kinds");
+        timeline.complete(Check.RECOVERY, coverage);
         timeline.complete(Check.HEALTH, "during the events, and for " + quietSeconds + " s without any");
         timeline.complete(Check.RESOURCES, isLong ? "during the events, and afterwards" :
-            "only for " + quietSeconds + " s without events; slow growth needs a run of 20m or more");
+            "only for " + quietSeconds + " s without events; slow growth needs a run of " + (null == upgrade ? "20m" : "40m") +
+            " or more");
+    }
+
+    /** Upgrades the pair, causes events in it for the rest of its time, and adds the follower. Returns what that has covered. */
+    private String upgradeToFollowers(final Operator operator, final List<Event> events, final double pairSeconds)
+        throws IOException, InterruptedException
+    {
+        final double end = timeline.now() + pairSeconds;
+        checkingOutages(upgrade::upgradePair);
+        final String coverage = perform(operator, events.stream().filter((event) -> !event.needsFollower()).toList(), end, 0);
+        checkingOutages(upgrade::addFollower);
+        checkingOutages(upgrade::requireTwoDisks);
+        followers = new FollowerCheck(site, monitor, timeline, load);
+        followers.checkCurrent();
+
+        return "as a pair " + coverage + "; with a follower ";
+    }
+
+    /** Causes events until a time, but at least a number of them. Returns what they have covered. */
+    private String perform(final Operator operator, final List<Event> events, final double end, final int countMin)
+        throws IOException, InterruptedException
+    {
+        final Iterator<Event> sequence = Event.sequence(events, plan.seed());
+        int count = 0;
+        for (; !events.isEmpty() && (timeline.now() < end || count < countMin); count++)
+        {
+            checkingOutages(() -> operator.perform(sequence.next()));
+            if (null != followers)
+            {
+                followers.checkCurrent();
+            }
+        }
+
+        return count + " events, of " + Math.min(count, events.size()) + " of the " + Event.of(site.hasFollower()).size() +
+            " kinds";
     }
 
     private void checkingOutages(final Phase phase) throws IOException, InterruptedException
@@ -198,9 +247,14 @@ final class SiteRun
 
         timeline.failAll(Check.ACCOUNTS, DataCheck.transfers(load.bank().committed(), Bank.read(site)));
         timeline.complete(Check.ACCOUNTS, load.bank().committed().size() + " transfers");
-        for (final Machine machine : site.pair())
+        if (null != followers)
         {
-            checkJournal(Check.WRITES, machine, reader);
+            followers.finish();
+        }
+
+        for (final Machine machine : site.members())
+        {
+            checkJournal(site.pair().contains(machine) ? Check.WRITES : Check.FOLLOWERS, machine, reader);
         }
 
         timeline.complete(Check.WRITES,

@@ -2,6 +2,7 @@ package io.belay.site;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,7 +19,7 @@ final class SiteSetup
     static final String FEED = "FEED";
     static final String ORDERS = "ORDERS";
     static final String TRADES = "TRADES";
-    /** The markets of the workloads. The first two machines store them. */
+    /** The markets of the workloads. The first two machines store them, and so does a follower. */
     static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
     static final String STORE = "bank";
     static final int SHARD_COUNT = 3;
@@ -54,7 +55,10 @@ final class SiteSetup
         market.bank-2.standby=alpha
         """;
 
+    /** Each market has only a pair, although {@code belay init} would make the third node a follower. */
     private static final String SHARDS_ON_THREE_NODES = """
+        market.followers=none
+        market.w.min=1
         market.bank-2.owner=beta
         market.bank-2.standby=gamma
         market.bank-3.owner=gamma
@@ -85,23 +89,19 @@ final class SiteSetup
     {
     }
 
-    static void configure(final Site site) throws IOException, InterruptedException
+    /**
+     * Writes the first configuration and the secrets, and copies them to all machines.
+     *
+     * @param settings further settings, without the prefix {@code belay.}.
+     * @return the instructions that {@code belay init} has printed.
+     */
+    static String configure(final Site site, final String... settings) throws IOException, InterruptedException
     {
         final Shell office = site.office();
-        final List<Machine> machines = site.machines();
         office.writeConfigFile("s3-keys", S3Server.KEYS);
         office.writeConfigFile("redis-users", "default read-write " + REDIS_PASSWORD + "\n");
-        final List<String> init = new ArrayList<>(List.of("init", "--out", office.configFile("").toString(),
-            "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--redis",
-            "--shards=" + SHARD_COUNT,
-
-            "--readers", "--files", "-Dbelay.files.cold.interval=" + BACKUP_INTERVAL_SECONDS + "s",
-            "-Dbelay.files.cold.keep=" + BACKUP_KEEP_SECONDS + "s", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
-        machines.forEach((machine) -> init.add(
-            (site.nodes().contains(machine) ? "" : "--coordinator=") + machine.name() + "=" + machine.host().address()));
-        (SITE_SETTINGS + (site.nodes().size() > 2 ? SHARDS_ON_THREE_NODES : SHARDS_ON_TWO_NODES) + SHORT_SETTINGS +
-            TIMEOUT_SETTINGS).lines().forEach((setting) -> init.add("-Dbelay." + setting));
-        final String instructions = office.belay(init.toArray(String[]::new));
+        final String instructions = init(site, site.nodes(), office.configFile(""),
+            (site.nodes().size() > 2 ? SHARDS_ON_THREE_NODES : SHARDS_ON_TWO_NODES) + String.join("\n", settings));
 
         for (final String role : List.of("append", "read"))
         {
@@ -110,21 +110,61 @@ final class SiteSetup
             office.writeConfigFile(SECRET, Files.readString(office.configFile(SECRET)) + line);
         }
 
-        for (final Machine machine : machines)
+        for (final Machine machine : site.machines())
         {
             for (final String file : List.of(CONFIGURATION, SECRET, "s3-keys", "redis-users"))
             {
                 machine.shell().writeConfigFile(file, Files.readString(office.configFile(file)));
             }
-
-            installFirewall(machine, instructions, office.host().address());
         }
+
+        return instructions;
+    }
+
+    /** Gives all machines the configuration and the firewall rules of three members. The secrets remain. */
+    static void configureFollower(final Site site, final int wMin) throws IOException, InterruptedException
+    {
+        final Shell office = site.office();
+        final Path directory = Files.createTempDirectory(office.home(), "init");
+        for (final String file : List.of("s3-keys", "redis-users"))
+        {
+            Files.copy(office.configFile(file), directory.resolve(file));
+        }
+
+        installFirewalls(site, init(site, site.machines(), directory,
+            SHARDS_ON_TWO_NODES + "market.followers=" + site.third().name() + "\nmarket.w.min=" + wMin));
+        final String configuration = Files.readString(directory.resolve(CONFIGURATION));
+        office.writeConfigFile(CONFIGURATION, configuration);
+        for (final Machine machine : site.machines())
+        {
+            machine.shell().writeConfigFile(CONFIGURATION, configuration);
+        }
+    }
+
+    private static String init(final Site site, final List<Machine> nodes, final Path directory, final String settings)
+        throws IOException, InterruptedException
+    {
+        final List<String> init = new ArrayList<>(List.of("init", "--out", directory.toString(),
+            "--markets", String.join(",", MARKETS), "--backup", S3Server.LOCATION, "--store", STORE, "--redis",
+            "--shards=" + SHARD_COUNT, "--readers", "--files", "-Dbelay.files.cold.interval=" + BACKUP_INTERVAL_SECONDS + "s",
+            "-Dbelay.files.cold.keep=" + BACKUP_KEEP_SECONDS + "s", "-Dbelay.files.s3.endpoint=" + site.s3().endpoint()));
+        site.machines().forEach((machine) ->
+            init.add((nodes.contains(machine) ? "" : "--coordinator=") + machine.name() + "=" + machine.host().address()));
+        (SITE_SETTINGS + SHORT_SETTINGS + TIMEOUT_SETTINGS + settings).lines().forEach((line) -> init.add("-Dbelay." + line));
+
+        return site.office().belay(init.toArray(String[]::new));
     }
 
     /** Returns a line for the secret file. */
     static String newSecret(final Shell shell, final String... options) throws IOException, InterruptedException
     {
         return shell.belay(Stream.concat(Stream.of("link", "new"), Stream.of(options)).toArray(String[]::new));
+    }
+
+    /** Adds the rules in the instructions of {@code belay init} to each machine's firewall. */
+    static void installFirewalls(final Site site, final String instructions)
+    {
+        site.machines().forEach((machine) -> installFirewall(machine, instructions, site.office().host().address()));
     }
 
     /** Adds the ports that {@code belay init} cannot know: the engine's, and those for the office's status requests. */

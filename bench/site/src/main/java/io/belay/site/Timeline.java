@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Records what happens during the test, prints it, and keeps one log of all processes. Thread-safe. */
 final class Timeline
@@ -16,6 +15,7 @@ final class Timeline
     private final long startNs = System.nanoTime();
     private final PrintWriter out;
     private final PrintWriter log;
+    private final List<Check> checks;
     private final ExpectedFailures expected;
     private final List<Step> steps = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
@@ -32,11 +32,18 @@ final class Timeline
     {
     }
 
-    Timeline(final PrintWriter out, final PrintWriter log, final ExpectedFailures expected)
+    Timeline(final PrintWriter out, final PrintWriter log, final List<Check> checks, final ExpectedFailures expected)
     {
         this.out = out;
         this.log = log;
+        this.checks = checks;
         this.expected = expected;
+    }
+
+    /** Returns the checks that the run must pass. */
+    List<Check> checks()
+    {
+        return checks;
     }
 
     /** Returns the seconds since the start. */
@@ -144,7 +151,7 @@ final class Timeline
 
     boolean hasPassed()
     {
-        return Stream.of(Check.values()).map(this::outcome).noneMatch(Set.of(Outcome.FAILED, Outcome.NOT_RUN)::contains);
+        return checks.stream().map(this::outcome).noneMatch(Set.of(Outcome.FAILED, Outcome.NOT_RUN)::contains);
     }
 
     enum Outcome

@@ -32,7 +32,8 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
             new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
         load.orders.start(new Gateway.Context().link(site.link("append"))
-            .replicas(Site.addresses(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new)), requests, ORDERS_PER_SECOND);
+            .replicas(site.addressesForClient(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new)),
+            requests, ORDERS_PER_SECOND);
         load.threads().forEach(ClientThread::start);
 
         return load;

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -50,6 +52,30 @@ class DataCheckTest
         assertFails("not sent by any client", DataCheck.appends(appends, FRAMES));
         assertFails("in spite of retries", DataCheck.appends(List.of(append(1, AppendState.REFUSED)), List.of()));
         assertEquals(List.of(), DataCheck.appends(appends, FRAMES.subList(0, 2)));
+    }
+
+    @Test
+    void shouldFindAnAcknowledgementFromOneDisk()
+    {
+        final Append alone = new Append(9, 2, 7, 2, 2, AppendState.DURABLE, 2, 1, 2, 0, 0, 1, false, 1);
+
+        assertFails("1 appends were not acknowledged at W=2", DataCheck.twoDisks(List.of(append(1, AppendState.DURABLE), alone)));
+        assertEquals(List.of(), DataCheck.twoDisks(List.of(append(1, AppendState.DURABLE))));
+    }
+
+    @Test
+    void shouldFindAReplicaThatIsMissingOrStaysBehind()
+    {
+        assertFails("node=gamma} stays behind", FollowerCheck.laggingReplicas("txid", txids(5, 4, 3), txids(9, 9, 4)));
+        assertFails("node=gamma} is missing", FollowerCheck.laggingReplicas("txid", txids(5, 5), txids(9, 9)));
+        assertFails("no replica reports", FollowerCheck.laggingReplicas("txid", txids(), txids()));
+        assertEquals(List.of(), FollowerCheck.laggingReplicas("txid", txids(5, 4, 3), txids(9, 8, 5)));
+    }
+
+    private static Map<Map<String, String>, Double> txids(final double... values)
+    {
+        return IntStream.range(0, values.length).boxed()
+            .collect(Collectors.toMap((i) -> Map.of("node", Site.MACHINES.get(i)), (i) -> values[i]));
     }
 
     @Test

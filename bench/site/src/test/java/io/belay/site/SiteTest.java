@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Runs {@code belay bench site} for five minutes, or for an hour in a soak run. */
+/** Runs {@code belay bench site} for five minutes, or for an hour and with followers in a soak run. */
 @Tag("slow")
 class SiteTest
 {
@@ -53,9 +53,10 @@ class SiteTest
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        --duration 10s | --duration must be from 1m to 8h
-        --nodes 4      | --nodes must be 2 or 3
-        --only flood   | choose from restart-service,
+        --duration 10s        | --duration must be from 1m to 8h
+        --nodes 4             | --nodes must be 2 or 3
+        --nodes 3 --followers | omit --nodes
+        --only flood          | choose from restart-service,
         """)
     void shouldRejectAnInvalidOption(final String options, final String message) throws IOException, InterruptedException
     {
@@ -78,7 +79,8 @@ class SiteTest
         final String reason = SiteMain.unsupportedReason();
         assumeTrue(null == reason, reason);
 
-        System.out.println(run(0, "--duration " + (isSoak() ? "1h" : "5m") + " --seed " + Long.getLong("belay.test.seed", 1)));
+        final String duration = isSoak() ? "1h --followers" : "5m";
+        System.out.println(run(0, "--duration " + duration + " --seed " + Long.getLong("belay.test.seed", 1)));
 
         assertTrue(Files.readString(directory.resolve("report.html")).contains("\"hasPassed\":true"));
     }

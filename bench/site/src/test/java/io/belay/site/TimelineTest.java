@@ -1,6 +1,7 @@
 package io.belay.site;
 
 import io.belay.bench.command.SiteCommand;
+import io.belay.bench.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,12 +16,14 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TimelineTest
 {
     private final PrintWriter out = new PrintWriter(Writer.nullWriter());
-    private final Timeline timeline = new Timeline(out, out, ExpectedFailures.parse("# .*\n\nstop-s3 health: known\n"));
+    private final Timeline timeline =
+        new Timeline(out, out, Check.of(true), ExpectedFailures.parse("# .*\n\nstop-s3 health: known\n"));
 
     @Test
     void shouldNotPassACheckThatHasNotRun()
@@ -29,6 +32,24 @@ class TimelineTest
 
         assertEquals(Timeline.Outcome.NOT_RUN, timeline.outcome(Check.WRITES));
         assertFalse(timeline.hasPassed());
+    }
+
+    @Test
+    void shouldRequireTheChecksOfFollowersOnlyInARunWithFollowers()
+    {
+        final Timeline ofPair = new Timeline(out, out, Check.of(false), ExpectedFailures.parse(""));
+        Check.of(false).forEach((check) -> List.of(timeline, ofPair).forEach((each) -> each.complete(check, "")));
+
+        assertTrue(ofPair.hasPassed());
+        assertFalse(timeline.hasPassed());
+    }
+
+    @Test
+    void shouldDrawTheEventsOfFollowersOnlyInARunWithFollowers() throws RunException
+    {
+        assertEquals(List.of(Event.values()), Event.select(List.of(), true));
+        assertTrue(Event.select(List.of(), false).stream().noneMatch(Event::needsFollower));
+        assertThrows(RunException.class, () -> Event.select(List.of("freeze-follower"), false));
     }
 
     @ParameterizedTest
@@ -49,7 +70,7 @@ class TimelineTest
     {
         timeline.begin("start", "");
         timeline.fail(Check.RECOVERY, "</script>my message");
-        final String page = SiteReport.html(new SiteCommand.Plan("", "", 60, 1, 2, List.of()), timeline);
+        final String page = SiteReport.html(new SiteCommand.Plan("", "", 60, 1, 2, List.of(), ""), timeline);
 
         assertTrue(page.contains("my message"));
         assertEquals(page.indexOf("</script>"), page.lastIndexOf("</script>"));

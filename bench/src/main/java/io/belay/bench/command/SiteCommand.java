@@ -13,6 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class SiteCommand implements Callable<Integer>
 {
     /** The checks keep a record of every write in memory. */
     private static final int HOURS_MAX = 8;
+    private static final String RELEASE_COMMIT = "f33dd25b";
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5m", converter = Duration.class,
         description = "Time under load, from 1m to " + HOURS_MAX + "h. Its last fifth has no events. The start and the rebuild " +
@@ -57,6 +59,12 @@ public final class SiteCommand implements Callable<Integer>
             "which overloads two cores. Default: ${DEFAULT-VALUE}.")
     private int nodes;
 
+    @Option(names = "--followers",
+        description = "Begins with a pair of version 0.3.0, and upgrades it under load. After a third of the events' time, " +
+            "makes the third machine a follower, and sets belay.market.w.min=2. From 30m on, every kind of event then occurs. " +
+            "Needs a git clone, and at least ten minutes.")
+    private boolean hasFollowers;
+
     @Option(names = "--only", paramLabel = "EVENT", split = ",",
         description = "Draws only these events, separated by commas, such as kill-machine,replace-disk.")
     private List<String> only = List.of();
@@ -68,9 +76,18 @@ public final class SiteCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    /** The argument of the test's process. */
-    public record Plan(String sourceTree, String directory, long seconds, long seed, int nodes, List<String> only)
+    /**
+     * The argument of the test's process.
+     *
+     * @param release the build with which a run with followers begins, or an empty string.
+     */
+    public record Plan(String sourceTree, String directory, long seconds, long seed, int nodes, List<String> only, String release)
     {
+        /** Returns whether the site gets a follower. */
+        public boolean hasFollowers()
+        {
+            return !release.isEmpty();
+        }
     }
 
     @Override
@@ -86,6 +103,11 @@ public final class SiteCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--nodes must be 2 or 3");
         }
 
+        if (hasFollowers && 3 == nodes)
+        {
+            throw new ParameterException(spec.commandLine(), "--followers begins with two nodes, and adds the third: omit --nodes");
+        }
+
         final Path bench = JavaCommand.benchDirectory().toAbsolutePath();
         final Path jar = bench.resolve("site/target/site/belay-site.jar");
         if (!Files.isRegularFile(jar))
@@ -94,14 +116,27 @@ public final class SiteCommand implements Callable<Integer>
         }
 
         final Path out = null == directory ? Benchmark.newDirectory(spec.name()) : directory;
-        final Plan plan = new Plan(
-            bench.getParent().toString(), out.toAbsolutePath().normalize().toString(), (long)duration.seconds(), seed, nodes,
-                only);
+        final Plan plan = new Plan(bench.getParent().toString(), out.toAbsolutePath().normalize().toString(),
+            (long)duration.seconds(), seed, nodes, only, hasFollowers ? buildRelease(bench.getParent()) : "");
 
         // The process exits when its standard input closes, and so does not outlive this one. In a session of its own, it
         // can change its share of the CPUs without affecting the terminal.
         return new ProcessBuilder("setsid", Jvm.JAVA, "-Xmx3g", "-Xmn32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
             "-Dchronicle.analytics.disable=true", "-jar", jar.toString(), BenchJson.line(plan))
             .inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start().waitFor();
+    }
+
+    /** Builds version 0.3.0 unless that has been done before, and returns the directory of the build. */
+    private static String buildRelease(final Path sourceTree) throws IOException, InterruptedException
+    {
+        final Process script = new ProcessBuilder(sourceTree.resolve("scripts/baseline").toString(), RELEASE_COMMIT)
+            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        final String directory = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        if (0 != script.waitFor())
+        {
+            throw new IOException("--followers needs version 0.3.0, but 'scripts/baseline " + RELEASE_COMMIT + "' has failed");
+        }
+
+        return directory;
     }
 }
