@@ -52,6 +52,11 @@ abstract class ClientThread
         thread.start();
     }
 
+    final boolean hasStarted()
+    {
+        return Thread.State.NEW != thread.getState();
+    }
+
     /** Lets the client finish its current operation, without waiting for that. */
     final void stop()
     {

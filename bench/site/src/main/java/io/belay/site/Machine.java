@@ -132,7 +132,7 @@ final class Machine
         }
     }
 
-    void startPrograms() throws IOException
+    private void startPrograms() throws IOException
     {
         for (final String name : programs.keySet())
         {

@@ -44,14 +44,15 @@ final class Site
 
         office = new Shell(network.host(OFFICE), installation, timeline, List.of());
         s3 = new S3Server(office);
-        pair().forEach(this::installEngine);
         healNetwork();
     }
 
-    private void installEngine(final Machine machine)
+    /** Starts a replica of the matching engine, which then also starts with its machine. */
+    void startEngine(final Machine machine) throws IOException
     {
         machine.install(ENGINE, () -> machine.shell().installation().java("belay-site.jar", EngineMain.class.getName(),
             machine.host().address(), machine.disk().toString(), Integer.toString(engineVersion)));
+        machine.startProgram(ENGINE);
     }
 
     List<Machine> machines()
@@ -90,8 +91,7 @@ final class Site
     /** Records that the third machine, whose services are running, has become a member, and starts the matching engine on it. */
     void addFollower() throws IOException
     {
-        installEngine(third());
-        third().startPrograms();
+        startEngine(third());
         nodeCount = machines.size();
         hasFollower = true;
     }

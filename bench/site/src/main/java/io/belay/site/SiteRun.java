@@ -38,6 +38,7 @@ final class SiteRun
     private FollowerCheck followers;
     private Workloads load;
     private int loadCount;
+    private boolean isEngineRunning;
 
     @FunctionalInterface
     private interface Phase
@@ -63,7 +64,7 @@ final class SiteRun
             if (completes(Check.RECOVERY, this::start))
             {
                 final boolean hasRecovered = completes(Check.RECOVERY, () -> runEvents(events));
-                if (completes(Check.WRITES, this::checkData) && hasRecovered)
+                if (load.hasGateways() && completes(Check.WRITES, this::checkData) && hasRecovered)
                 {
                     completes(Check.REBUILD, () -> checkingOutages(this::destroyAndRebuild));
                 }
@@ -122,7 +123,15 @@ final class SiteRun
         }
 
         monitor.start();
-        startEngine();
+        if (null == upgrade)
+        {
+            startEngine();
+        }
+        else
+        {
+            monitor.awaitRecovery();
+        }
+
         Bank.openAccounts(site);
         startLoad(Map.of());
     }
@@ -131,15 +140,21 @@ final class SiteRun
     {
         for (final Machine machine : site.members())
         {
-            machine.startProgram(Site.ENGINE);
+            site.startEngine(machine);
         }
 
+        isEngineRunning = true;
         monitor.awaitRecovery();
     }
 
     private void startLoad(final Map<String, ReadPosition> positions) throws IOException, InterruptedException
     {
-        load = Workloads.start(site, timeline, plan, ++loadCount, requests, positions);
+        load = Workloads.start(site, timeline, plan, ++loadCount, positions);
+        if (isEngineRunning)
+        {
+            load.startGateways(site, requests);
+        }
+
         monitor.watch(load);
         monitor.awaitRecovery();
     }
@@ -176,6 +191,10 @@ final class SiteRun
     {
         final double end = timeline.now() + pairSeconds;
         checkingOutages(upgrade::upgradePair);
+        timeline.begin("start", "the matching engine and its gateways, whose libraries need upgraded nodes");
+        startEngine();
+        load.startGateways(site, requests);
+        monitor.awaitRecovery();
         final String coverage = perform(operator, events.stream().filter((event) -> !event.needsFollower()).toList(), end, 0);
         checkingOutages(upgrade::addFollower);
         checkingOutages(upgrade::requireTwoDisks);

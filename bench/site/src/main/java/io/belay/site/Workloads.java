@@ -18,25 +18,34 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
     private static final int ORDERS_PER_SECOND = 15;
 
     /**
-     * Starts all workloads.
+     * Starts all workloads but the {@linkplain #startGateways gateways} of the matching engine.
      *
      * @param number    distinguishes these writes from those of earlier workloads.
      * @param positions the frames after which the reader begins.
      */
     static Workloads start(final Site site, final Timeline timeline, final SiteCommand.Plan plan, final int number,
-        final EngineRequests requests, final Map<String, ReadPosition> positions) throws IOException
+        final Map<String, ReadPosition> positions) throws IOException
     {
         final Machine machine = site.pair().get(0);
         final Workloads load = new Workloads(new Trader(machine, number, plan.seconds(), plan.seed()), new EngineGateway(),
             new Members(site, timeline, number), new Bank(site, timeline, "t" + number, plan.seed()),
             new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
-        load.orders.start(new Gateway.Context().link(site.link("append"))
-            .replicas(site.addressesForClient(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new)),
-            requests, ORDERS_PER_SECOND);
-        load.threads().forEach(ClientThread::start);
+        List.of(load.bank, load.redis, load.reader).forEach(ClientThread::start);
 
         return load;
+    }
+
+    void startGateways(final Site site, final EngineRequests requests)
+    {
+        final String[] replicas = site.addressesForClient(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new);
+        orders.start(new Gateway.Context().link(site.link("append")).replicas(replicas), requests, ORDERS_PER_SECOND);
+        members.start();
+    }
+
+    boolean hasGateways()
+    {
+        return members.hasStarted();
     }
 
     private List<ClientThread> threads()
@@ -47,9 +56,13 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
     Map<String, Long> counts()
     {
         final Map<String, Long> counts = new TreeMap<>(redis.counts());
-        counts.putAll(Map.of("appends", trader.history().durableCount(), "orders", orders.replyCount(),
-            "trades", reader.count(SiteSetup.TRADES), "transfers", (long)bank.committed().size(),
-            "sessions", members.tradeCount(), "reader", reader.count(SiteSetup.QUOTES)));
+        counts.putAll(Map.of("appends", trader.history().durableCount(), "transfers", (long)bank.committed().size(),
+            "reader", reader.count(SiteSetup.QUOTES)));
+        if (hasGateways())
+        {
+            counts.putAll(
+                Map.of("orders", orders.replyCount(), "trades", reader.count(SiteSetup.TRADES), "sessions", members.tradeCount()));
+        }
 
         return counts;
     }
