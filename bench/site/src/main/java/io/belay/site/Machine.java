@@ -34,6 +34,7 @@ final class Machine
     private final Map<String, Supplier<List<String>>> programs = new LinkedHashMap<>();
     private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
     private final Map<String, Long> servicePids = new ConcurrentHashMap<>();
+    private volatile boolean hasNodeStarted;
 
     Machine(final Shell shell, final FaultControl clock, final Timeline timeline)
     {
@@ -108,6 +109,11 @@ final class Machine
 
     private void onSupervisorLine(final String line)
     {
+        if (line.contains("| started: node="))
+        {
+            hasNodeStarted = true;
+        }
+
         final Matcher start = SERVICE_START.matcher(line);
         if (start.find() && null != servicePids.put(start.group(1), Long.parseLong(start.group(2))))
         {
@@ -209,9 +215,12 @@ final class Machine
         Wait.require(() -> servicePids.keySet().containsAll(exiting), () -> "'belay up' has not restarted " + exiting);
     }
 
+    /** Stops the node gracefully, and waits until it is ready again. */
     void restartNode() throws IOException, InterruptedException
     {
+        hasNodeStarted = false;
         restartService(NODE, "TERM");
+        Wait.require(() -> hasNodeStarted, () -> "the node on " + name() + " has not started again");
     }
 
     /** Suspends the node's process, or lets it continue. */

@@ -57,7 +57,8 @@ final class Members extends ClientThread
         {
             this.name = name;
             gateway = Gateway.connect(new Gateway.Context().market(SiteSetup.ORDERS).name(name).sessionTimeout(timeout)
-                .link(site.link("append")).replicas(site.addressesForClient(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new))
+                .link(site.link("append"))
+                .replicas(site.addressesForClient(site.pair(), SiteSetup.ENGINE_PORT).toArray(String[]::new))
                 .connectTimeout(Duration.ofMillis(Wait.TIMEOUT_MS)).timeout(Duration.ofMillis(2 * Wait.TIMEOUT_MS))
                 .replyHandler(this::onReply).answerHandler(this::onReply).messageHandler(this::onMessage));
         }

@@ -2,8 +2,8 @@ package io.belay.site;
 
 import io.belay.bench.result.BenchJson;
 import io.belay.support.child.ChildProcess;
-import org.agrona.CloseHelper;
 import io.belay.support.thread.Daemons;
+import org.agrona.CloseHelper;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -117,8 +117,8 @@ final class Monitor implements AutoCloseable
             () -> market + " is not live at W=2: " + latest.healthText());
         final Market roles = found.get(0);
 
-        return site.members().stream().filter((each) -> !each.name().equals(roles.owner()) && !each.name().equals(roles.standby()))
-            .findFirst().orElseThrow();
+        return site.members().stream()
+            .filter((each) -> !each.name().equals(roles.owner()) && !each.name().equals(roles.standby())).findFirst().orElseThrow();
     }
 
     private void run() throws InterruptedException

@@ -22,8 +22,8 @@ record Sample(
     private static final Set<String> ENVIRONMENT = Set.of("BelayPacketLoss", "BelaySlowSyncs");
 
     /** These alerts report an earlier event, and so outlast the recovery. */
-    private static final Set<String> EARLIER_EVENTS = Set.of(
-        "BelayFailover", "BelayRepeatedSwaps", "BelayDamageFound", "BelayRedisCommandsFailing", "BelayErrors", "BelayDriverErrors");
+    private static final Set<String> EARLIER_EVENTS = Set.of("BelayFailover", "BelayRepeatedSwaps", "BelayDamageFound",
+        "BelayRedisCommandsFailing", "BelayErrors", "BelayDriverErrors");
 
     boolean isWell()
     {

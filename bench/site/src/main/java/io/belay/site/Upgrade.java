@@ -167,6 +167,7 @@ final class Upgrade
 
     void requireTwoDisks() throws IOException, InterruptedException
     {
+        monitor.setSiteChanging(true);
         SiteSetup.configureFollower(site, 2);
         for (final Machine machine : lastToFirst(site.machines()))
         {
@@ -174,5 +175,8 @@ final class Upgrade
             machine.restartNode();
             monitor.awaitRecovery();
         }
+
+        monitor.setSiteChanging(false);
+        monitor.awaitRecovery();
     }
 }

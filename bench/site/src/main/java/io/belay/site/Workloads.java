@@ -60,8 +60,8 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
             "reader", reader.count(SiteSetup.QUOTES)));
         if (hasGateways())
         {
-            counts.putAll(
-                Map.of("orders", orders.replyCount(), "trades", reader.count(SiteSetup.TRADES), "sessions", members.tradeCount()));
+            counts.putAll(Map.of("orders", orders.replyCount(), "trades", reader.count(SiteSetup.TRADES),
+                "sessions", members.tradeCount()));
         }
 
         return counts;

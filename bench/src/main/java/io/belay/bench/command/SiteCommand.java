@@ -62,7 +62,7 @@ public final class SiteCommand implements Callable<Integer>
     @Option(names = "--followers",
         description = "Begins with a pair of version 0.3.0, and upgrades it under load. After a third of the events' time, " +
             "makes the third machine a follower, and sets belay.market.w.min=2. From 30m on, every kind of event then occurs. " +
-            "Needs a git clone, and at least ten minutes.")
+            "Needs a git clone. The upgrade takes about six minutes of that time.")
     private boolean hasFollowers;
 
     @Option(names = "--only", paramLabel = "EVENT", split = ",",
@@ -105,7 +105,7 @@ public final class SiteCommand implements Callable<Integer>
 
         if (hasFollowers && 3 == nodes)
         {
-            throw new ParameterException(spec.commandLine(), "--followers begins with two nodes, and adds the third: omit --nodes");
+            throw new ParameterException(spec.commandLine(), "--followers adds the third node itself: omit --nodes");
         }
 
         final Path bench = JavaCommand.benchDirectory().toAbsolutePath();

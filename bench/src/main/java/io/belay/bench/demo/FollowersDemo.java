@@ -38,7 +38,7 @@ final class FollowersDemo extends Demo
     private static final String FOLLOWER = "gamma";
     /** In this order, the nodes are killed as the follower, the standby and the owner. */
     private static final List<String> NODES = List.of(FOLLOWER, STANDBY, OWNER);
-    /** The history has room for the events of this time. Only the pages that it uses take memory. */
+    /** The history can hold the events of this time. Only the pages that it uses take memory. */
     private static final int SECONDS_MAX = 600;
     private static final long CLIENT_ID = 1;
 
