@@ -118,7 +118,8 @@ final class Monitor implements AutoCloseable
         final Market roles = found.get(0);
 
         return site.members().stream()
-            .filter((each) -> !each.name().equals(roles.owner()) && !each.name().equals(roles.standby())).findFirst().orElseThrow();
+            .filter((each) -> !each.name().equals(roles.owner()) && !each.name().equals(roles.standby()))
+            .findFirst().orElseThrow();
     }
 
     private void run() throws InterruptedException

@@ -57,7 +57,7 @@ final class FollowersDemo extends Demo
     {
         startCluster();
         try (History history = History.create(directories.shared().resolve("history"),
-            new History.Capacity((int)config.rate() * SECONDS_MAX, DemoRun.WINDOW, OrderEvent.LENGTH, false),
+            new History.Capacity((int)(config.rate() * SECONDS_MAX), DemoRun.WINDOW, OrderEvent.LENGTH, false),
             CLIENT_ID, config.markets()))
         {
             startTrader();
