@@ -214,7 +214,7 @@ enum Mix
     /** Returns whether the nodes announce forced promotions, as in production. The others lack that to keep their runs stable. */
     boolean fences()
     {
-        return FOUR_NODES == this || LOST_DISKS == this || COLD == this;
+        return FOUR_NODES == this || LOST_DISKS == this || COLD == this || hasFollowers();
     }
 
     /** Returns whether the first market is the log of a replicated state machine. */
