@@ -441,6 +441,7 @@ public final class MarketLog
         }
 
         history = reported;
+        committedTxid = Math.min(committedTxid, reported.lastTxid()); // An operator may have discarded committed frames.
     }
 
     /** Resets the committed txid to what the history records, because other owners may have changed the log. */
