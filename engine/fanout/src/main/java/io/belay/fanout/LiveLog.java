@@ -40,6 +40,8 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * One byte per market follows the leases. Its bit 0 is set while the node receives the market's new frames, and bit 1 while the
  * node is a follower. The int32 at offset 36 is the offset of the first byte, or 0 if the writer does not maintain them.
  * <p>
+ * No entry after the sequence in the int64 at offset 48 supersedes committed frames; see {@link DiscardedEntries}.
+ * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
  */
@@ -64,6 +66,7 @@ final class LiveLog
     private static final int LEASES_OFFSET = 28;
     private static final int REPAIRS_OFFSET = 32;
     private static final int RECEIVING_OFFSET = 36;
+    private static final int DISCARD_OFFSET = 48;
     private static final int RECEIVING_BIT = 1;
     private static final int FOLLOWER_BIT = 2;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
@@ -217,6 +220,16 @@ final class LiveLog
     }
 
     /** Publishes the last sequence in the journal. Called on the journal's thread. */
+    void discardBound(final long sequence)
+    {
+        buffer.putLongRelease(DISCARD_OFFSET, sequence);
+    }
+
+    long discardBound()
+    {
+        return buffer.getLongVolatile(DISCARD_OFFSET);
+    }
+
     void appended(final long sequence)
     {
         buffer.putLongRelease(APPENDED_OFFSET, sequence);

@@ -10,11 +10,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 import io.belay.journal.EntryHandler;
+import io.belay.journal.EpochAllocator;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.Markets;
 import io.belay.journal.ReadLease;
 import io.belay.journal.Watermarks;
 import io.belay.support.api.Internal;
 import io.belay.wake.Sleeper;
+import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
@@ -141,6 +144,11 @@ public final class LiveLogWriter implements EntryHandler
             ring.transmit(LiveLog.type(sequence), buffer, offset, length);
         }
 
+        if (length >= Entry.PREFIX_LENGTH && DiscardedEntries.mayFollowDiscard(buffer, offset))
+        {
+            log.discardBound(sequence);
+        }
+
         log.appended(sequence);
 
         return true;
@@ -175,6 +183,15 @@ public final class LiveLogWriter implements EntryHandler
     public void announceRepairs()
     {
         log.announceRepairs();
+    }
+
+    /** Tells readers whether an operator may have discarded committed entries of the journal. Call this before {@link #open}. */
+    public void announceDiscards(final Markets markets, final long appendedSequence)
+    {
+        if (markets.all().stream().anyMatch((history) -> EpochAllocator.isForced(history.highestEpoch())))
+        {
+            log.discardBound(appendedSequence);
+        }
     }
 
     /** Returns a sequence that a reader has failed to read since the last call, or 0. Thread-safe. */

@@ -42,6 +42,8 @@ final class LocalLog implements FollowedLog
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
     private final LongHashSet marketIds = new LongHashSet();
     private Map<Long, DeletedEntries> deleted;
+    /** Null until the first poll, when the start is known. */
+    private DiscardedEntries discarded;
     private JournalReader reader;
     private long nextSequence;
     private boolean hasRecord;
@@ -189,8 +191,14 @@ final class LocalLog implements FollowedLog
     }
 
     @Override
-    public int poll(final EntryHandler handler, final int limit)
+    public int poll(final EntryHandler consumer, final int limit)
     {
+        if (null == discarded)
+        {
+            discarded = new DiscardedEntries(files, marketIds, nextSequence, live.discardBound());
+        }
+
+        final EntryHandler handler = discarded.filter(consumer, nextSequence);
         final boolean isBehind = isBehind(); // Check first: an entry that counts as appended is already in the ring.
         final int count = pollRing(handler, limit);
 

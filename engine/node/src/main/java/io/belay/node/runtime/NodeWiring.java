@@ -313,6 +313,7 @@ public final class NodeWiring implements AutoCloseable
         });
         wireStoredBatches(gauges);
         wireScrubber(gauges, eventLog);
+        live.announceDiscards(journal.markets(), journal.appendedSequence());
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);
