@@ -57,6 +57,11 @@
       <validValue name="PROMOTE">0</validValue>
       <validValue name="HANDOVER">1</validValue>
       <validValue name="ASSIGN">2</validValue>
+      <validValue name="SITE_SWITCH">3</validValue>
+      <validValue name="SITE_SWITCH_CHECK">4</validValue>
+      <validValue name="SITE_PROMOTE">5</validValue>
+      <validValue name="TRUNCATE">6</validValue>
+      <validValue name="REJOIN">7</validValue>
     </enum>
     <enum name="CommandCode" encodingType="uint8">
       <validValue name="DONE">0</validValue>

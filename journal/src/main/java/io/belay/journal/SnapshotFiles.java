@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -78,6 +79,28 @@ public final class SnapshotFiles
 
         // The node may have replaced every listed snapshot with a newer one.
         return files.isEmpty() || files.equals(files(marketId)) ? null : newest(marketId);
+    }
+
+    /**
+     * Lists the snapshots of a market whose headers are intact.
+     *
+     * @param marketId the market.
+     * @return the snapshots, newest first.
+     * @throws IOException if the files cannot be read.
+     */
+    public List<StoredSnapshot> all(final long marketId) throws IOException
+    {
+        final List<StoredSnapshot> snapshots = new ArrayList<>();
+        for (final Path file : files(marketId))
+        {
+            final StoredSnapshot snapshot = read(marketId, file);
+            if (null != snapshot)
+            {
+                snapshots.add(snapshot);
+            }
+        }
+
+        return snapshots;
     }
 
     private static SnapshotException corruptionError(final long marketId, final Path file, final List<Path> older)

@@ -62,6 +62,8 @@ import io.belay.cli.service.CoordinatorCommand;
 import io.belay.cli.service.DriverCommand;
 import io.belay.cli.service.LinkCommand;
 import io.belay.cli.service.NodeCommand;
+import io.belay.cli.site.RejoinCommand;
+import io.belay.cli.site.SiteCommand;
 import io.belay.cli.status.EventsCommand;
 import io.belay.cli.status.StatusCommand;
 import io.belay.cli.web.DashboardCommand;
@@ -120,7 +122,8 @@ public final class Belay implements Callable<Integer>
         HelpGroup.MONITORING,
         List.of(StatusCommand.class, ClusterCommand.class, EventsCommand.class, MetricsCommand.class, DashboardCommand.class),
         HelpGroup.OWNERSHIP,
-        List.of(HandoverCommand.class, PromoteCommand.class, AssignCommand.class, RebalanceCommand.class, DrillCommand.class),
+        List.of(HandoverCommand.class, PromoteCommand.class, AssignCommand.class, RebalanceCommand.class, DrillCommand.class,
+            SiteCommand.class, RejoinCommand.class),
         HelpGroup.JOURNALS,
         List.of(DumpCommand.class, TailCommand.class, VerifyCommand.class, DiffCommand.class, ExportCommand.class,
             ReplayCommand.class),

@@ -117,6 +117,70 @@ public final class Operator
         return change(MarketId.of(market), Command.ASSIGN, isLossAccepted, isVouched, standby, timeoutNs);
     }
 
+    /**
+     * Moves all markets to this node's site without loss, like {@code belay site switch}. This node becomes their owner, and
+     * another node of its site their standby. Markets that are already at this site stay where they are.
+     *
+     * @param isDryRun  true to only check that every market can move.
+     * @param timeoutNs the maximum time to wait, in nanoseconds. The changes continue after a timeout.
+     * @return the combined result. After {@code FAILED}, repeat the call to move the remaining markets.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
+     */
+    public Change switchSite(final boolean isDryRun, final long timeoutNs)
+    {
+        return change(0, isDryRun ? Command.SITE_SWITCH_CHECK : Command.SITE_SWITCH, false, false, "", timeoutNs);
+    }
+
+    /**
+     * Makes this node the owner of all markets of a lost site, at the ends of its own logs. It is refused while a node of that
+     * site responds. <b>With a sharded store or a state machine, use {@code belay site promote} instead,</b> which first ends
+     * their markets at a consistent point.
+     *
+     * @param isLossAccepted true to promote this node; false to only check whether the promotion would be refused.
+     * @param timeoutNs      the maximum time to wait, in nanoseconds. The changes continue after a timeout.
+     * @return the combined result.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
+     */
+    public Change promoteSite(final boolean isLossAccepted, final long timeoutNs)
+    {
+        return change(0, Command.SITE_PROMOTE, isLossAccepted, false, "", timeoutNs);
+    }
+
+    /**
+     * Discards the end of a follower's log, as {@code belay site promote} does before {@link #promoteSite}. The journal keeps the
+     * entries, marked as superseded. It is refused unless this node is a follower whose owner does not respond.
+     *
+     * @param market    the market's name.
+     * @param position  the position of the last entry to keep.
+     * @param txid      the txid of the last frame up to that position, which the caller must have read from this node's journal.
+     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
+     */
+    public Change truncate(final String market, final long position, final long txid, final long timeoutNs)
+    {
+        return change(MarketId.of(market), Command.TRUNCATE, true, false, position + ":" + txid, timeoutNs);
+    }
+
+    /**
+     * Lets this node follow again after its logs have diverged from those of their owners, like {@code belay rejoin}.
+     *
+     * @param market         the market's name; empty for all markets that have followers.
+     * @param isLossAccepted true to discard the entries that only this node has, even if they were acknowledged.
+     * @param timeoutNs      the maximum time to wait, in nanoseconds.
+     * @return {@code DONE} once no log has diverged; {@code REFUSED}, with a list of those entries, if their loss is not
+     *         accepted.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed or this node is
+     *         lost.
+     */
+    public Change rejoin(final String market, final boolean isLossAccepted, final long timeoutNs)
+    {
+        return change(market.isEmpty() ? 0 : MarketId.of(market), Command.REJOIN, isLossAccepted, false, "", timeoutNs);
+    }
+
     private Change change(
         final long marketId,
         final Command command,

@@ -6,6 +6,7 @@ import io.belay.client.Outcome;
 import io.belay.client.OutcomeHandler;
 import io.belay.client.RefusalCode;
 import io.belay.client.log.MarketConnection;
+import io.belay.runner.internal.OutputIds;
 import io.belay.wire.MarketId;
 
 import java.util.concurrent.TimeUnit;
@@ -79,7 +80,7 @@ final class OutputWriter implements AutoCloseable
     /** Returns the client id of a state machine's outputs. */
     static long clientId(final String market, final long outputsId)
     {
-        return 1 + ((MarketId.of(market) ^ outputsId) >>> 2);
+        return OutputIds.clientId(market, outputsId);
     }
 
     /** Returns the number of outputs that are known to be durable. */

@@ -144,6 +144,14 @@ public final class ChangeOptions
         }
     }
 
+    /** Selects the node of a configuration and its media driver, unless the command line names others. */
+    public void selectConfiguredNode(final NodeConfig config)
+    {
+        nodeName = SavedDefaults.isGiven(spec, "--node") ? nodeName : config.self().name();
+        aeronDirectory =
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : config.aeron().get("aeron.dir");
+    }
+
     /** Connects to the node. A missing driver or node is reported promptly, without waiting for the whole {@code --timeout}. */
     public BelayClient connect()
     {

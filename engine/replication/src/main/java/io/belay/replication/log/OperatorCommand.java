@@ -46,6 +46,11 @@ public record OperatorCommand(
         {
             case PROMOTE -> 0 == marketId ? "promote --all-of " + nodeName : "promote";
             case HANDOVER -> "handover --to " + nodeName;
+            case SITE_SWITCH -> "site switch";
+            case SITE_SWITCH_CHECK -> "site switch --dry-run";
+            case SITE_PROMOTE -> "site promote";
+            case TRUNCATE -> "truncate after position:txid " + nodeName;
+            case REJOIN -> "rejoin";
             default -> "assign --standby " + (nodeName.isEmpty() ? "none" : nodeName);
         };
 

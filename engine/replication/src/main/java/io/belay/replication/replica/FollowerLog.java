@@ -78,8 +78,13 @@ final class FollowerLog
     /** Describes the entries that made the log diverge. */
     String describeDivergedEntries()
     {
-        return divergedTxid > history.lastTxid() ? "entries up to position " + history.lastPosition() :
-            "txids " + divergedTxid + " to " + history.lastTxid();
+        return describeEntriesAfter(divergedTxid - 1);
+    }
+
+    String describeEntriesAfter(final long txid)
+    {
+        return txid >= history.lastTxid() ? "entries up to position " + history.lastPosition() :
+            "txids " + (txid + 1) + " to " + history.lastTxid();
     }
 
     /** Encodes the newest local epoch that is not above a limit, and where the local log leaves it. */
@@ -106,6 +111,21 @@ final class FollowerLog
         if (verifiedPosition == history.lastPosition())
         {
             onVerified(verifiedPosition, history.lastTxid());
+        }
+    }
+
+    /** Supersedes committed entries at an operator's request. Does nothing if the log cannot have such an end. */
+    void truncate(final long position, final long txid)
+    {
+        final EpochChain chain = history.chain();
+        if (position >= Math.max(1, chain.basePosition()) && txid >= chain.baseTxid() && txid < position &&
+            txid < history.lastTxid() && history.lastTxid() - txid <= history.lastPosition() - position &&
+            !chain.isTrimmedAt(position))
+        {
+            market.onFollowedEpoch(history.lastEpoch());
+            market.truncateCommittedTo(txid);
+            unsynced.add(market);
+            writer.supersede(market, position, txid);
         }
     }
 

@@ -3,6 +3,7 @@ package io.belay.replication.replica;
 import io.belay.journal.CommonPoint;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.follower.FollowerSubscription;
@@ -46,6 +47,8 @@ final class FollowerMarket implements FollowerSubscription
     private long epochMax = ANY_EPOCH;
     /** The owner's epoch when the log was found to have diverged. */
     private long divergedEpoch;
+    /** The owner in whose session this node may discard committed entries. */
+    private int lossAcceptedOwnerId = MarketDefinition.NOBODY;
     private long retryNs;
     private long heartbeatCount;
     private long heartbeatNs;
@@ -76,6 +79,24 @@ final class FollowerMarket implements FollowerSubscription
         log.acceptLoss(false);
         progress.onSessionOpened();
         resubscribe();
+    }
+
+    /**
+     * Records that the log has diverged from that of an owner who wants this node as its standby, and returns whether an operator
+     * has accepted the loss here. Such a node cannot follow, because the owner keeps opening sessions.
+     */
+    boolean acceptsLossAsStandby(final long commonTxid)
+    {
+        progress.onDiverged(log.describeEntriesAfter(commonTxid));
+        progress.setDivergedAsStandby(true);
+
+        return market.ownerNodeId == lossAcceptedOwnerId;
+    }
+
+    void onLogMatched()
+    {
+        lossAcceptedOwnerId = MarketDefinition.NOBODY;
+        progress.setDivergedAsStandby(false);
     }
 
     /** Makes the owner compare the logs again. No entry is stored until it has responded. */
@@ -149,8 +170,20 @@ final class FollowerMarket implements FollowerSubscription
             heartbeatNs = nowNs;
         }
 
+        final FollowerProgress.LogEnd end = progress.takeTruncation();
+        if (null != end && ReplicaState.IDLE == market.state() && NO_SOURCE == source)
+        {
+            log.truncate(end.position(), end.txid());
+            resubscribe();
+        }
+
         final FollowerState state = progress.state();
         final boolean isLossAccepted = progress.takeLossAcceptance();
+        if (isLossAccepted && progress.isDivergedAsStandby())
+        {
+            lossAcceptedOwnerId = market.ownerNodeId;
+        }
+
         if (log.hasFailed() || !hasRoom.getAsBoolean())
         {
             fail(nowNs);
@@ -319,6 +352,7 @@ final class FollowerMarket implements FollowerSubscription
         if (FollowerState.FOLLOWING != progress.state())
         {
             market.sharedStateWriter.setSuccessor(Epoch.NONE);
+            onLogMatched();
             progress.onState(FollowerState.FOLLOWING, "");
         }
     }
@@ -328,6 +362,7 @@ final class FollowerMarket implements FollowerSubscription
         divergedEpoch = sharedState.newestReportedEpoch();
         commonPosition = -1;
         market.sharedStateWriter.setSuccessor(divergedEpoch);
+        progress.onDiverged(log.describeDivergedEntries());
         enter(FollowerState.DIVERGED, "this node has " + log.describeDivergedEntries() + ", which the owner's log lacks and " +
             "which may have been acknowledged. They are kept, and the node does not follow. Export them, and then discard them " +
             "with 'belay rejoin --accept-loss'", false);

@@ -278,6 +278,7 @@ public final class ReplicaCore
      */
     private boolean acceptLoss(final ReplicaMarket market, final long commonTxid)
     {
+        market.isLossAccepted |= null != market.follower && market.follower.acceptsLossAsStandby(commonTxid);
         if (market.isLossAccepted)
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
@@ -386,6 +387,11 @@ public final class ReplicaCore
     private void onMatched(final ReplicaMarket market)
     {
         market.transitionTo(ReplicaState.MATCHED);
+        if (null != market.follower)
+        {
+            market.follower.onLogMatched();
+        }
+
         if (nodeId != market.ownerNodeId)
         {
             // On the owner's node, the owner agent tracks what the standby lacks.

@@ -53,6 +53,7 @@ public final class OperatorCommands
 
     public void step()
     {
+        markets.sites.step();
         if (!waiting.isEmpty())
         {
             waiting.removeIf(this::tryToStart);
@@ -87,6 +88,10 @@ public final class OperatorCommands
         else if (null != decision.refusal())
         {
             reply.refused(market, decision.refusal());
+        }
+        else if (SiteCommands.handles(command) && (null != market || 0 == marketId))
+        {
+            markets.sites.onCommand(request, market, reply);
         }
         else if (0 == marketId && Command.PROMOTE == command)
         {

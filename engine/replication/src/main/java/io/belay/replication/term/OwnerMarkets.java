@@ -41,6 +41,7 @@ public final class OwnerMarkets
     final ClockReports clockReports;
     final ForcedEpochAnnouncer announcer;
     final ForcedEpochHandler forcedEpochs;
+    final SiteCommands sites;
     private final HeapLayout layout = new HeapLayout();
     private int nextQueryIndex;
 
@@ -68,6 +69,7 @@ public final class OwnerMarkets
         clockReports = new ClockReports(node, nodes, links, all);
         announcer = new ForcedEpochAnnouncer(node, nodes, links, all);
         forcedEpochs = new ForcedEpochHandler(node, nodes, sharedStates);
+        sites = new SiteCommands(node, nodes, all, machines);
         peerShutdowns = new PeerShutdownHandler(node, nodes, links, all, shutdown, machines);
     }
 

@@ -95,6 +95,13 @@ public final class PeerAdapter implements MessageHandler
             return;
         }
 
+        if (SiteSwitch.isRequest(received.handover()))
+        {
+            requester.handoverResponse(received.handover(), received.marketId(), market.epoch(),
+                SiteSwitch.onRequest(market, node, nodes, received.fromNodeId(), received.handover()));
+            return;
+        }
+
         final boolean isRetry = market.ownerChangeRunner.current() instanceof final Handover current &&
             current.isFor(received.fromNodeId(), received.handover());
         final HandoverCode code = isRetry ? HandoverCode.ACCEPTED : Handover.checkPreconditions(market, received.fromNodeId());
@@ -163,7 +170,11 @@ public final class PeerAdapter implements MessageHandler
     private void onResponse(final HandoverAnswerDecoder received)
     {
         final OwnerMarket market = markets.get(received.marketId());
-        if (received.toNodeId() == node.id() && null != market && market.ownerChangeRunner.isBusy())
+        if (received.toNodeId() == node.id() && null != market && SiteSwitch.isRequest(received.handover()))
+        {
+            markets.sites.onResponse(market, received.handover(), received.code());
+        }
+        else if (received.toNodeId() == node.id() && null != market && market.ownerChangeRunner.isBusy())
         {
             market.ownerChangeRunner.current()
                 .onResponse(received.fromNodeId(), received.handover(), received.code(), node.nanoTime());
@@ -272,6 +283,10 @@ public final class PeerAdapter implements MessageHandler
         else if (market.ownerChangeRunner.current() instanceof final Promotion promotion)
         {
             promotion.onPeerStatus(received.inquiry(), peerStatus);
+        }
+        else
+        {
+            markets.sites.onPeerStatus(market, received.inquiry(), peerStatus);
         }
     }
 

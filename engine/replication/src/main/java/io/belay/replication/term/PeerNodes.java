@@ -39,6 +39,11 @@ public final class PeerNodes
         return sites.getOrDefault(nodeId, "").equals(sites.getOrDefault(selfNodeId, ""));
     }
 
+    boolean areAtSameSite(final int nodeId, final int otherNodeId)
+    {
+        return sites.getOrDefault(nodeId, "").equals(sites.getOrDefault(otherNodeId, ""));
+    }
+
     public void connect(final int nodeId, final OutboundStream stream)
     {
         publishers.put(nodeId, new PeerPublisher(selfNodeId, nodeId, stream));

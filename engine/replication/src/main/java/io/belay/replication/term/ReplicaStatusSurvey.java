@@ -56,6 +56,12 @@ final class ReplicaStatusSurvey
         }
     }
 
+    /** Returns the status of another node, or null if it has not responded. */
+    PeerReplicaStatus statusOf(final int nodeId)
+    {
+        return responses.get(nodeId);
+    }
+
     /** Returns the status of the node that is furthest ahead, or null if no node is ahead of this one. */
     PeerReplicaStatus furthestAhead()
     {

@@ -11,6 +11,9 @@ public final class FollowerProgress
 {
     private final AtomicBoolean isLossAccepted = new AtomicBoolean();
     private final AtomicReference<SnapshotHead> divergedSnapshot = new AtomicReference<>();
+    private final AtomicReference<LogEnd> truncation = new AtomicReference<>();
+    private volatile String divergedEntries = "";
+    private volatile boolean isDivergedAsStandby;
     private volatile FollowerState state = FollowerState.WAITING;
     private volatile String problem = "";
     private volatile boolean isFollower;
@@ -47,7 +50,7 @@ public final class FollowerProgress
         return responseNs;
     }
 
-    /** Lets a follower that is {@code DIVERGED} discard the entries that its owner lacks. Has no effect in any other state. */
+    /** Lets a node that {@link #isDiverged} discard the entries that its owner lacks. Has no effect otherwise. */
     public void acceptLoss()
     {
         isLossAccepted.set(true);
@@ -69,6 +72,50 @@ public final class FollowerProgress
     public SnapshotHead takeDivergedSnapshot()
     {
         return null == divergedSnapshot.get() ? null : divergedSnapshot.getAndSet(null);
+    }
+
+    /** Returns whether an owner cannot make this node its standby, because their logs have diverged. */
+    public boolean isDivergedAsStandby()
+    {
+        return isDivergedAsStandby;
+    }
+
+    public void setDivergedAsStandby(final boolean isDiverged)
+    {
+        isDivergedAsStandby = isDiverged;
+    }
+
+    public boolean isDiverged()
+    {
+        return FollowerState.DIVERGED == state || isDivergedAsStandby;
+    }
+
+    /** Describes the entries that the owner lacks. Valid while {@link #isDiverged}. */
+    public String divergedEntries()
+    {
+        return divergedEntries;
+    }
+
+    public void onDiverged(final String entries)
+    {
+        divergedEntries = entries;
+    }
+
+    /** The last entry to keep, and the last frame up to it. */
+    public record LogEnd(long position, long txid)
+    {
+    }
+
+    /** Asks the journal agent to supersede the entries after an end. Null withdraws the request. */
+    public void requestTruncation(final LogEnd end)
+    {
+        truncation.set(end);
+    }
+
+    /** Returns and clears the request for a truncation, or returns null if there is none. */
+    public LogEnd takeTruncation()
+    {
+        return null == truncation.get() ? null : truncation.getAndSet(null);
     }
 
     public void onState(final FollowerState newState, final String newProblem)

@@ -1,0 +1,342 @@
+package io.belay.system;
+
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.fixture.Cluster.BTC;
+import static io.belay.fixture.Cluster.GAMMA;
+import static io.belay.fixture.Cluster.STORE;
+import static io.belay.fixture.Commands.belay;
+import static io.belay.fixture.Commands.expect;
+import static io.belay.fixture.StoreCalls.bytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+
+import io.belay.client.BelayClient;
+import io.belay.client.BelayException;
+import io.belay.fixture.Cluster;
+import io.belay.fixture.JournalContent;
+import io.belay.fixture.StoreCalls;
+import io.belay.kv.BelayStore;
+import io.belay.kv.Range;
+import io.belay.kv.StoreException;
+import io.belay.node.config.ClusterConfig;
+import io.belay.runner.Command;
+import io.belay.runner.Replica;
+import io.belay.runner.Role;
+import io.belay.runner.StateMachine;
+import io.belay.runner.Step;
+import io.belay.transport.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Alpha and beta are at one site, and gamma and delta at another. */
+@Tag("slow")
+class SecondSiteTest
+{
+    private static final String DELTA = "delta";
+    private static final String ORDERS = "orders";
+    private static final String EVENTS = "events";
+    private static final String SECOND = "second";
+
+    @TempDir
+    private Path directory;
+    private Cluster cluster;
+
+    @BeforeEach
+    void configure()
+    {
+        cluster = Cluster.withDriver(directory).withGamma().with("belay.market.followers", GAMMA).with("belay.market.w.min", "2")
+            .with("belay.node.alpha.site", "east").with("belay.node.beta.site", "east").with("belay.node.gamma.site", "west");
+    }
+
+    @AfterEach
+    void stop()
+    {
+        cluster.close();
+    }
+
+    @Test
+    void shouldSwitchAllMarketsToTheOtherSiteAndBack()
+    {
+        addDeltaAndStateMachine();
+        cluster.with("belay.market.BTC-USD.owner", BETA).with("belay.market.BTC-USD.standby", ALPHA);
+        start(ALPHA, BETA, GAMMA);
+        cluster.beta().awaitOwner(BTC, 2);
+        final long txid = cluster.market(BTC).append(BETA, 100, 64);
+        final Replica east = startReplica(ALPHA, Role.PRIMARY);
+        east.submit("before").join();
+
+        final CommandRun refused = expect(1, "BTC-USD: no other node of this site follows it", at(GAMMA, "site", "switch"));
+        assertTrue(refused.out().contains("orders: its state machine has no ready replica"), refused::out);
+        start(DELTA);
+        final Replica west = startReplica(GAMMA, Role.STANDBY);
+        awaitOutput("3 markets would move", GAMMA, "site", "switch", "--dry-run");
+        assertEquals(ALPHA, cluster.beta().market(BTC).standby());
+
+        // The operator's process ends while the node is at work.
+        try (BelayClient client = cluster.connect(GAMMA))
+        {
+            assertThrows(BelayException.class, () -> client.operator().switchSite(false, 5_000_000));
+        }
+
+        expect(0, "DONE", at(GAMMA, "site", "switch"));
+        assertPlacement(GAMMA, DELTA);
+        expect(0, "already at this site", at(DELTA, "site", "switch"));
+        assertEquals(txid + 1, cluster.market(BTC).append(GAMMA, 1, 64));
+        Await.until("the primary has moved", () -> Role.PRIMARY == west.role(), west::status);
+        west.submit("between").join();
+
+        awaitOutput("3 markets moved", ALPHA, "site", "switch");
+        assertPlacement(ALPHA, BETA);
+        assertEquals(txid + 2, cluster.market(BTC).append(ALPHA, 1, 64));
+        Await.until("each output is stored once", () -> List.of("before", "between").equals(events(ALPHA)), () -> events(ALPHA));
+        expect(0, "site switch", belay("events", cluster.directoryOf(GAMMA)));
+    }
+
+    @Test
+    void shouldPromoteTheSiteWhereTransfersAreWholeAndOutputsHaveTheirCommands() throws InterruptedException
+    {
+        addDeltaAndStateMachine();
+        cluster.withStore(STORE, SECOND);
+        start(GAMMA, DELTA);
+        cluster.startAll();
+        final BelayStore store = cluster.stores().connect(STORE);
+        StoreCalls.change(store, (planner) -> planner.split(bytes("m"), SECOND));
+        store.put("a", "1000");
+        store.put("x", "0");
+        final Replica primary = startReplica(ALPHA, Role.PRIMARY);
+        primary.submit("kept").join();
+        final AtomicInteger transfers = new AtomicInteger();
+        final Thread teller = new Thread(() -> transfer(store, transfers));
+        teller.start();
+        Await.until("there are transfers", () -> transfers.get() >= 5);
+        cluster.markets().forEach((market) -> awaitReceived(GAMMA, market));
+
+        // Each follower misses the ends of some markets, as it does if their owners differ, or if it is catching up.
+        restart(GAMMA, "belay.market.second.followers", "delta", "belay.market.orders.followers", "delta");
+        restart(DELTA, "belay.market.BTC-USD.followers", "gamma");
+        cluster.stores().serve(DELTA);
+        cluster.market(BTC).append(ALPHA, 1, 64);
+        Stream.generate(() -> primary.submit("lost")).limit(3_000).toList().forEach((reply) -> reply.join());
+        Await.until("the outputs are stored", () -> 3_001 == cluster.alpha().market(EVENTS).committedTxid());
+        final int before = transfers.get();
+        Await.until("there are more transfers", () -> transfers.get() >= before + 5);
+        List.of(BTC, STORE, EVENTS).forEach((market) -> awaitReceived(GAMMA, market));
+        awaitReceived(DELTA, SECOND);
+
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        teller.interrupt();
+        teller.join();
+        primary.close();
+        cluster.stores().closeClients();
+        List.of(ALPHA, BETA, DELTA).forEach(cluster.stores()::stop);
+        List.of(GAMMA, DELTA).forEach(this::restart);
+        List.of(GAMMA, DELTA).forEach(cluster.stores()::serve);
+
+        final CommandRun plan = awaitOutput("consistentWith=\"second\"", GAMMA, "site", "promote");
+        assertTrue(1 == plan.code() && plan.out().contains("Entries that only node 'delta' has are lost"), plan::toString);
+        expect(0, "DONE", at(GAMMA, "site", "promote", "--accept-loss"));
+        assertPlacement(GAMMA, DELTA);
+        expect(0, "no market needs a promotion", at(GAMMA, "site", "promote", "--accept-loss"));
+
+        final BelayStore promoted = cluster.stores().connect(STORE);
+        final List<Integer> balances = promoted.scan(Range.all()).stream().map((item) -> Integer.parseInt(item.text())).toList();
+        assertTrue(1000 == balances.get(0) + balances.get(1) && balances.get(1) >= 5 && balances.get(1) <= before + 1,
+            balances::toString);
+        assertEquals(List.of(), promoted.shards().check());
+        Await.until("both replicas have the same state", () -> 1 == Stream.of(GAMMA, DELTA).map(promoted.status()::get)
+            .map((status) -> null != status && status.isReady() ? status.digest() : new Object()).distinct().count());
+        startReplica(GAMMA, Role.PRIMARY).submit("new").join();
+        Await.until("the output is stored", () -> events(GAMMA).contains("new"));
+        Await.until("only two outputs are live", () -> 2 == cluster.node(GAMMA).market(EVENTS).txid());
+    }
+
+    @Test
+    void shouldKeepTheOldSitesEntriesUntilAnOperatorDiscardsThem()
+    {
+        start(GAMMA);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 10, 8);
+        awaitReceived(GAMMA, BTC);
+        expect(1, "still responds", at(GAMMA, "site", "promote", "--accept-loss"));
+        try (BelayClient client = cluster.connect(GAMMA))
+        {
+            assertFalse(client.operator().truncate(BTC, 5, 3, Cluster.TIMEOUT_NS).isDone());
+        }
+
+        cluster.node(GAMMA).close();
+        cluster.market(BTC).append(ALPHA, 2, 8);
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        start(GAMMA);
+        expect(1, "lastTxid=10 ", awaitOutput("plan BTC-USD owner=alpha", GAMMA, "site", "promote"));
+        assertFalse(cluster.node(GAMMA).market(BTC).isOwner());
+        expect(0, "belay.market.w.min=1", at(GAMMA, "site", "promote", "--accept-loss"));
+        restart(GAMMA, "belay.market.w.min", "1");
+        cluster.node(GAMMA).awaitOwner(BTC, 1);
+        assertEquals(11, cluster.market(BTC).append(GAMMA, 1, 8));
+
+        for (final String node : List.of(ALPHA, BETA))
+        {
+            start(node);
+            expect(1, "market BTC-USD txids 11 to 12", at(node, "rejoin"));
+            final CommandRun export = belay("export", cluster.directoryOf(node), "--market", BTC, "--from", "txid:11");
+            assertEquals(3, export.out().lines().count(), export::toString);
+            expect(0, "txids 11 to 12", at(node, "rejoin", "--accept-loss"));
+            expect(0, "no log has diverged", at(node, "rejoin"));
+        }
+
+        awaitOutput("1 market moved", ALPHA, "site", "switch");
+        assertPlacement(ALPHA, BETA);
+        assertEquals(12, cluster.market(BTC).append(ALPHA, 1, 8));
+    }
+
+    @Test
+    void shouldNameTheMostAdvancedFollower()
+    {
+        addDelta();
+        start(GAMMA, DELTA);
+        cluster.startNodes();
+        awaitReceived(GAMMA, BTC);
+        cluster.node(GAMMA).close();
+        cluster.market(BTC).append(ALPHA, 3, 8);
+        awaitReceived(DELTA, BTC);
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        start(GAMMA);
+
+        expect(1, "txid 3 there", awaitOutput("node 'delta' is the most advanced", GAMMA, "site", "promote"));
+        awaitOutput("The last contact with the owner node 'alpha' was", DELTA, "site", "promote", "--accept-loss");
+        assertPlacement(DELTA, GAMMA);
+        assertEquals(4, cluster.market(BTC).append(DELTA, 1, 8));
+    }
+
+    private void addDelta()
+    {
+        cluster.with("belay.node.delta.id", "4").with("belay.node.delta.endpoint", ClusterConfig.freeEndpoint())
+            .with("belay.node.delta.site", "west").with("belay.market.followers", "gamma,delta");
+    }
+
+    private void addDeltaAndStateMachine()
+    {
+        addDelta();
+        cluster.with("belay.markets", String.join(",", BTC, ORDERS, EVENTS)).with("belay.state.machines", ORDERS + ":" + EVENTS);
+    }
+
+    private void start(final String... nodes)
+    {
+        Stream.of(nodes).forEach(cluster::start);
+    }
+
+    private void restart(final String node, final String... overrides)
+    {
+        cluster.node(node).close();
+        cluster.start(node, overrides);
+    }
+
+    private CommandRun at(final String node, final String... command)
+    {
+        return belay(Stream.concat(Stream.of(command), List.of(command).contains("promote") ?
+            Stream.of("--config", cluster.file(node)) : Stream.of("--aeron-dir", cluster.aeronDirectory(), "--node", node))
+            .toArray());
+    }
+
+    /** Repeats a command that is refused until the nodes have noticed a change. */
+    private CommandRun awaitOutput(final String text, final String node, final String... command)
+    {
+        final CommandRun[] last = new CommandRun[1];
+        Await.until("the output has " + text, () ->
+        {
+            last[0] = at(node, command);
+            return last[0].out().contains(text);
+        }, () -> last[0]);
+
+        return last[0];
+    }
+
+    private void awaitReceived(final String node, final String market)
+    {
+        cluster.alpha().awaitOwner(market, 2);
+        final long position = cluster.alpha().market(market).position();
+        Await.until(node + " has " + market, () -> cluster.node(node).market(market).durablePosition() >= position);
+    }
+
+    private void assertPlacement(final String owner, final String standby)
+    {
+        for (final String market : cluster.markets())
+        {
+            cluster.node(owner).awaitOwner(market, 2);
+            Await.until(standby + " is the standby", () -> standby.equals(cluster.node(owner).market(market).standby()));
+        }
+    }
+
+    private List<String> events(final String node)
+    {
+        return JournalContent.of(cluster.directoryOf(node)).frames(EVENTS).stream()
+            .map((frame) -> new String(frame.bytes(), UTF_8)).toList();
+    }
+
+    private static void transfer(final BelayStore store, final AtomicInteger count)
+    {
+        try
+        {
+            while (!Thread.currentThread().isInterrupted())
+            {
+                store.transaction((transaction) ->
+                {
+                    transaction.put("a", Integer.toString(Integer.parseInt(transaction.get("a").text()) - 1));
+                    transaction.put("x", Integer.toString(Integer.parseInt(transaction.get("x").text()) + 1));
+                });
+                count.incrementAndGet();
+            }
+        }
+        catch (final StoreException ignore)
+        {
+            // The site was lost during a transfer.
+        }
+    }
+
+    private Replica startReplica(final String node, final Role role)
+    {
+        final Replica replica = cluster.closeLater(Replica.start(new Replica.Context().aeronDirectoryName(
+            cluster.aeronDirectory()).node(node).market(ORDERS).outputMarket(EVENTS).takeoverAfter(Duration.ZERO), new Echo()));
+        Await.until("the replica is " + role, () -> role == replica.role(), replica::status);
+
+        return replica;
+    }
+
+    /** Publishes each command. */
+    private static final class Echo implements StateMachine
+    {
+        @Override
+        public void onStart(final DataInputStream snapshot, final int version)
+        {
+        }
+
+        @Override
+        public void onCommand(final Command command, final Step step)
+        {
+            step.publish(command.text());
+        }
+
+        @Override
+        public void onSnapshot(final DataOutputStream snapshot)
+        {
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.belay.cli.site;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesSettings;
+import io.belay.cli.journal.output.Format;
+import io.belay.client.BelayClient;
+import io.belay.client.Change;
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.EntryRetiredException;
+import io.belay.journal.HlcText;
+import io.belay.journal.MarketHistory;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.runner.internal.KnownMachine;
+import io.belay.support.text.Line;
+import io.belay.support.text.Paragraph;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code belay site promote}: makes a follower the owner of the markets of a lost site, at a consistent point. */
+@Command(
+    name = "promote",
+    header = "Takes over the markets of a lost site, which may lose data.",
+    description = {
+        "Makes this machine's node the owner of all markets of a lost site. Run it on a follower, with that node's " +
+            "configuration. It is refused while a node of the lost site responds, or if another follower is more advanced. " +
+            "Without --accept-loss, it only prints where each market would end.",
+        "",
+        "The markets of a store in belay.kv.NAME.markets end where every transaction and move is whole or absent. The output " +
+            "market of a state machine ends with the last output that its log confirms. If the command is interrupted, run " +
+            "it again."},
+    exitCodeListHeading = "%nExit status:%n",
+    exitCodeList = {
+        "0:the markets are at this site",
+        "1:--accept-loss is missing, or the promotion was refused or failed",
+        "2:invalid command line or configuration",
+        "4:the media driver or node is not running",
+        "6:the node's journal or snapshots cannot be read",
+        "70:internal error"},
+    mixinStandardHelpOptions = true)
+public final class SitePromoteCommand implements Callable<Integer>
+{
+    @Option(names = "--accept-loss",
+        description = "Promote this site, although the appends that it has not received are lost. You guarantee that the " +
+            "other site is down, and not merely unreachable.")
+    private boolean isLossAccepted;
+
+    @Mixin
+    private ConfigOptions configOptions;
+
+    @Mixin
+    private ChangeOptions options;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        final long timeoutNs = options.timeoutNs();
+        final Settings settings = configOptions.settings();
+        final NodeConfig config = NodeConfig.from(settings);
+        options.selectConfiguredNode(config);
+        try (BelayClient client = options.connect())
+        {
+            if (!client.nodeName().equals(config.self().name()))
+            {
+                throw new ParameterException(spec.commandLine(), "the configuration is that of node " + config.self().name() +
+                    "; pass the one of node " + client.nodeName() + " with --config");
+            }
+
+            final Change check = client.operator().promoteSite(false, timeoutNs);
+            final List<NodeStatus.Market> lost = !check.isDone() ? List.of() : NodeStatus.read(config.directory()).markets()
+                .stream().filter((market) -> isMember(config, market) && !isLocal(config, market.owner())).toList();
+            if (lost.isEmpty())
+            {
+                options.printResult("promote the site", check);
+                return check.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+            }
+
+            final ConsistentPoint point = findPoint(settings, config, lost);
+            if (!isLossAccepted)
+            {
+                options.printResult("check the site promotion", check);
+                note("Frames after each endTxid would be lost, even if they were acknowledged. Make sure that the other site " +
+                    "is down, stop the clients of sharded stores, and repeat the command with --accept-loss.");
+                return ExitCodes.NEGATIVE;
+            }
+
+            return promote(client, point, timeoutNs);
+        }
+        catch (final IOException | CorruptJournalException | EntryRetiredException ex)
+        {
+            note("belay: nothing was changed, because the logs in " + config.directory() + " cannot be read: " + ex);
+            return ExitCodes.PRECONDITION;
+        }
+    }
+
+    private static boolean isMember(final NodeConfig config, final NodeStatus.Market market)
+    {
+        return config.markets().stream()
+            .anyMatch((each) -> each.marketId() == market.id() && each.memberNodeIds().contains(config.self().id()));
+    }
+
+    private static boolean isLocal(final NodeConfig config, final String node)
+    {
+        return config.nodes().containsKey(node) && config.nodes().get(node).site().equals(config.self().site());
+    }
+
+    private ConsistentPoint findPoint(final Settings settings, final NodeConfig config, final List<NodeStatus.Market> lost)
+        throws IOException
+    {
+        final Map<String, String> machines = new TreeMap<>(config.stateMachines());
+        KnownMachine.read(config.directory().resolve("state-machines")).stream()
+            .filter((machine) -> !machine.outputMarket().isEmpty())
+            .forEach((machine) -> machines.put(machine.market(), machine.outputMarket()));
+        machines.values().removeIf(String::isEmpty);
+
+        // A standby at this site has every acknowledged frame, and must keep them.
+        final LocalLogs logs = new LocalLogs(config.directory());
+        final ConsistentPoint point = new ConsistentPoint(logs,
+            lost.stream().filter((market) -> !isLocal(config, market.standby())).map(NodeStatus.Market::name).toList());
+        point.alignStores(new FilesSettings(settings).shardedStores());
+        point.alignOutputs(machines);
+
+        for (final NodeStatus.Market market : lost)
+        {
+            final MarketHistory history = logs.history(market.name());
+            final ConsistentPoint.End end = point.ends().get(market.name());
+            final Line line = (options.isJson() ? Format.JSON : Format.TEXT).newLine();
+            line.lead("kind", "plan");
+            line.lead("market", market.name());
+            line.word("owner", market.owner());
+            line.number("lastTxid", history.lastTxid());
+            line.word("lastTime", HlcText.instant(history.lastHlc()));
+            line.number("endTxid", null == end ? history.lastTxid() : end.txid());
+            if (null != end)
+            {
+                line.text("consistentWith", end.otherMarket());
+            }
+
+            spec.commandLine().getOut().println(line.take());
+        }
+
+        spec.commandLine().getOut().flush();
+        point.warnings().forEach((warning) -> note("WARNING: " + warning));
+
+        return point;
+    }
+
+    /** All logs are truncated before any market is promoted, so that a repeated command finds the same point. */
+    private int promote(final BelayClient client, final ConsistentPoint point, final long timeoutNs)
+    {
+        for (final Map.Entry<String, ConsistentPoint.End> each : point.ends().entrySet())
+        {
+            final Change change =
+                client.operator().truncate(each.getKey(), each.getValue().position(), each.getValue().txid(), timeoutNs);
+            if (!change.isDone())
+            {
+                options.printResult("truncate " + each.getKey(), change);
+                return ExitCodes.NEGATIVE;
+            }
+        }
+
+        final Change change = client.operator().promoteSite(true, timeoutNs);
+        options.printResult("promote the site", change);
+
+        return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    }
+
+    private void note(final String text)
+    {
+        final PrintWriter err = spec.commandLine().getErr();
+        Paragraph.print(err, "", text);
+        err.flush();
+    }
+}

@@ -1,0 +1,73 @@
+package io.belay.replication.term;
+
+import io.belay.replication.internal.follower.FollowerProgress.LogEnd;
+import io.belay.replication.log.OperatorCommand;
+import io.belay.replication.log.OwnerNode;
+
+/** Ends a follower's log earlier, so that a site promotion starts from a consistent point. The journal agent does the work. */
+final class FollowerTruncation implements SiteChange
+{
+    private static final long TIMEOUT_NS = 5_000_000_000L;
+
+    private final OwnerMarket market;
+    private final CommandReply reply;
+    private final long deadlineNs;
+    /** Null if the request is malformed. */
+    private final LogEnd end;
+    private boolean isRequested;
+
+    FollowerTruncation(final OwnerMarket market, final OwnerNode node, final CommandReply reply, final OperatorCommand request)
+    {
+        this.market = market;
+        this.reply = reply;
+        deadlineNs = node.nanoTime() + TIMEOUT_NS;
+        final String[] numbers = request.nodeName().split(":", -1);
+        end = null != market && request.isLossAccepted() && request.nodeName().matches("\\d{1,18}:\\d{1,18}") ?
+            new LogEnd(Long.parseLong(numbers[0]), Long.parseLong(numbers[1])) : null;
+    }
+
+    @Override
+    public boolean step(final long nowNs)
+    {
+        if (!isRequested)
+        {
+            return request();
+        }
+
+        if (market.sharedState().durablePosition() == end.position() && market.sharedState().durableTxid() == end.txid())
+        {
+            reply.done(market, "the log ends at txid " + end.txid());
+        }
+        else if (nowNs - deadlineNs >= 0)
+        {
+            reply.failed(market, "the log cannot end at txid " + end.txid() + ", or its owner has returned");
+        }
+        else
+        {
+            return false;
+        }
+
+        market.sharedState().followerProgress().requestTruncation(null);
+
+        return true;
+    }
+
+    private boolean request()
+    {
+        if (null == end)
+        {
+            reply.refused(market, "a truncation needs a market, a position and a txid");
+        }
+        else if (market.isOwner() || !market.hasFollowerCopy() || market.selector.isAvailable(market.lastKnownOwnerNodeId()))
+        {
+            reply.refused(market, "only a follower whose owner does not respond may truncate its log");
+        }
+        else
+        {
+            market.sharedState().followerProgress().requestTruncation(end);
+            isRequested = true;
+        }
+
+        return !isRequested;
+    }
+}
