@@ -96,7 +96,8 @@ class ProtocolPageTest
         {
             if (group.getSimpleName().endsWith("Decoder"))
             {
-                final String name = group.getSimpleName().replace("Decoder", "").toLowerCase(Locale.ROOT);
+                final String type = group.getSimpleName().replace("Decoder", "");
+                final String name = type.substring(0, 1).toLowerCase(Locale.ROOT) + type.substring(1);
                 parts.put(number(decoder, name + "DecoderId"), name + ": " + String.join(", ", fields(group, 0)));
             }
         }
