@@ -250,6 +250,7 @@ public final class ChronicleJournal implements Journal
         }
 
         final long sequence = appendedSequence + 1;
+        catalog.onAppend(markets, sequence, writer.writtenBytes(), length);
         try
         {
             writer.write(sequence, durableSequence, buffer, offset, length);
@@ -323,6 +324,7 @@ public final class ChronicleJournal implements Journal
     {
         final long first = appendedSequence + 1;
         final long synced = durableSequence;
+        catalog.onAppend(markets, first, writer.writtenBytes(), isOneRecord ? batch.length() : batch.expandedLength());
         try
         {
             if (isOneRecord)
@@ -522,7 +524,7 @@ public final class ChronicleJournal implements Journal
     @Override
     public long sequenceNotAfter(final long marketId, final long position)
     {
-        return catalog.sequenceNotAfter(marketId, position);
+        return Math.min(catalog.sequenceNotAfter(marketId, position), durableSequence + 1);
     }
 
     @Override

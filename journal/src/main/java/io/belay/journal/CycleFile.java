@@ -252,12 +252,25 @@ public final class CycleFile implements AutoCloseable
      */
     public CycleCursor cursor()
     {
+        return cursor(firstEntryOffset, firstSequence);
+    }
+
+    /**
+     * Creates a cursor positioned before a record. The file must have been opened with {@link #open}.
+     *
+     * @param offset   the file offset of the record, a multiple of 4, such as {@link CycleCursor#offset()} has returned.
+     * @param sequence the sequence of the record's first entry. The first step reports a defect if the record has another.
+     * @return a new cursor, valid until this file is closed.
+     * @throws IllegalStateException if the header has a {@link #defect()}.
+     */
+    public CycleCursor cursor(final int offset, final long sequence)
+    {
         if (CycleDefect.NONE != defect)
         {
             throw new IllegalStateException(path + " has " + defect.words() + " at offset " + defectOffset);
         }
 
-        return new CycleCursor(bytes, firstEntryOffset, firstSequence(), BATCH_FORMAT_VERSION == formatVersion);
+        return new CycleCursor(bytes, offset, sequence, BATCH_FORMAT_VERSION == formatVersion);
     }
 
     /**

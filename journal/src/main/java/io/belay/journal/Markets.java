@@ -77,6 +77,14 @@ public final class Markets
     }
 
     /**
+     * Returns the number of known markets, which never decreases.
+     */
+    public int count()
+    {
+        return byId.size();
+    }
+
+    /**
      * Returns an unmodifiable view of all histories, in no particular order.
      */
     public Collection<MarketHistory> all()

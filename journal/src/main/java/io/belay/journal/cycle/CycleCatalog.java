@@ -9,12 +9,14 @@ import java.util.stream.IntStream;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.Markets;
 
 /**
  * The cycles of a journal, oldest first. Thread-safe: the array is copied on write, and queries take no lock.
  */
 public final class CycleCatalog
 {
+    private final RecentRecords recent = new RecentRecords();
     private volatile Cycle[] cycles = new Cycle[0];
     private volatile List<Cycle> list = List.of();
     private volatile long lastLocalSequence;
@@ -147,6 +149,24 @@ public final class CycleCatalog
         onUnreadable.accept(sequence);
     }
 
+    /** Records that the writer is about to append a record at a file offset. The markets do not include that record yet. */
+    public void onAppend(final Markets markets, final long sequence, final int offset, final int length)
+    {
+        recent.onAppend(markets, sequence, offset, length);
+    }
+
+    /** Must be called before a file is replaced with one that may have its records at other offsets. */
+    public synchronized void onReplacing(final CycleSummary summary)
+    {
+        recent.forgetOffsets(summary.lastSequence());
+    }
+
+    /** Returns a record of a cycle, at or before one of its sequences, whose offset is known; or null. */
+    RecentRecords.Mark markNotAfter(final Cycle cycle, final long sequence)
+    {
+        return recent.newestIn(cycle.firstSequence() + 1, sequence);
+    }
+
     /** Records that the writer appends a Superseded or HistoryBase entry. */
     public void onLocalEntry(final long sequence)
     {
@@ -202,6 +222,11 @@ public final class CycleCatalog
 
     /** Returns a sequence at or before the live (not superseded) entry that has this position in a market. */
     public long sequenceNotAfter(final long marketId, final long position)
+    {
+        return Math.max(recent.sequenceNotAfter(marketId, position), fileSequenceNotAfter(marketId, position));
+    }
+
+    private long fileSequenceNotAfter(final long marketId, final long position)
     {
         final Cycle[] current = cycles;
         for (int i = current.length - 1; i >= 0; i--)

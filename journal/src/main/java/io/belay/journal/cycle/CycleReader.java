@@ -182,7 +182,7 @@ public final class CycleReader implements JournalReader
         path = cycle.path();
         try
         {
-            file = directBytes > 0 && null != cycle.summary() ?
+            file = directBytes > 0 && null != cycle.summary() && null == markIn(cycle) ?
                 CycleFile.openInPassing(cycle.path(), directBytes, false) : CycleFile.open(cycle.path());
             file.bytes().pieceBytes(READ_CHUNK_BYTES);
         }
@@ -200,10 +200,25 @@ public final class CycleReader implements JournalReader
             throw corrupt(file.defect(), file.defectOffset());
         }
 
-        cursor = file.cursor();
+        cursor = seek(cycle);
         cursor.skipBatchEnvelopeChecksums();
 
         return true;
+    }
+
+    /** Returns a cursor of the open file that is as close before the next sequence as is known. */
+    private CycleCursor seek(final Cycle cycle)
+    {
+        // Looked up after the file was opened, because a repair invalidates the offsets before it replaces the file.
+        final RecentRecords.Mark mark = file.bytes() instanceof MappedBytes ? markIn(cycle) : null;
+        final boolean isUsable = null != mark && CycleCursor.Step.ENTRY == file.cursor(mark.offset(), mark.sequence()).next();
+
+        return isUsable ? file.cursor(mark.offset(), mark.sequence()) : file.cursor();
+    }
+
+    private RecentRecords.Mark markIn(final Cycle cycle)
+    {
+        return source instanceof DurableCycles own ? own.catalog().markNotAfter(cycle, nextSequence) : null;
     }
 
     /** Handles a missing file. Unless retention deleted it or a recovery moved it, the file is lost. */

@@ -205,6 +205,7 @@ final class CycleRepairs implements AutoCloseable
                 return;
             }
 
+            journal.catalog().onReplacing(summary);
             replacement.commit(job.cycle.path(), summary);
             journal.catalog().seal(summary);
         }
