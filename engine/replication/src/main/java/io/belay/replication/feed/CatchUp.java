@@ -22,7 +22,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>
  * The pass skips damaged entries, and fails only the markets that then have a gap.
  * <p>
- * A very slow standby times out again and again. Its next session continues with the same reader, because a new one would have to
+ * A very slow standby times out again and again. Its next session continues with the same reader, because a new one may have to
  * search a journal file from its start.
  */
 public final class CatchUp implements CatchUpReader.Handler
@@ -108,8 +108,8 @@ public final class CatchUp implements CatchUpReader.Handler
     }
 
     /**
-     * Starts the catch-up of a feed. Reading begins with the entry at the common point, because the Match message needs its txid,
-     * and continues to the market's last entry.
+     * Starts the catch-up of a feed. Reading begins near the first entry that the standby lacks, because the one before it may be
+     * very old. Either of the two gives the txid that the Match message needs.
      */
     void add(final StandbyFeed feed, final long commonPosition)
     {
@@ -118,7 +118,7 @@ public final class CatchUp implements CatchUpReader.Handler
         final ResumePoint point = suspended.remove(marketId);
         final long fromSequence = Math.max(
             null != point && point.appliesTo(feed, commonPosition) ? point.sequence() : 0,
-            journal.sequenceNotAfter(marketId, Math.max(1, commonPosition)));
+            journal.sequenceNotAfter(marketId, commonPosition + 1));
         final Item item = new Item(feed, fromSequence, commonPosition);
         if (!items.isEmpty() && reader.nextSequence() <= fromSequence)
         {
@@ -364,7 +364,7 @@ public final class CatchUp implements CatchUpReader.Handler
                 return true;
             }
 
-            if (!item.feed.onCommonPoint(before, txid)) // The entry at the common point is deleted, or was read before.
+            if (!item.feed.onCommonPoint(before, txid)) // The entry at the common point is deleted, or precedes the scan.
             {
                 return false;
             }

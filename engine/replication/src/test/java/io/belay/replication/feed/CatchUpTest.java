@@ -64,6 +64,34 @@ class CatchUpTest
     }
 
     @Test
+    void shouldNotReadFromTheOldLastEntryOfAnIdleMarket()
+    {
+        for (final MemoryJournal journal : List.of(cluster.alphaJournal, cluster.betaJournal))
+        {
+            store(journal, entries.start(FIRST_EPOCH, 1, 1));
+            store(journal, entries.established(FIRST_EPOCH, 2, 0));
+        }
+
+        store(cluster.alphaJournal, entries.frame(FIRST_EPOCH, 3, 1));
+        final List<Object> positions = new ArrayList<>();
+        cluster.ownerJournal = (journal) -> (Journal)Proxy.newProxyInstance(
+            Journal.class.getClassLoader(), new Class<?>[]{Journal.class}, (proxy, method, arguments) ->
+            {
+                if ("sequenceNotAfter".equals(method.getName()))
+                {
+                    positions.add(arguments[1]);
+                }
+
+                return method.invoke(journal, arguments);
+            });
+
+        startBoth();
+
+        assertEquals(List.of(3L), positions);
+        assertEquals(1, TestCluster.frames(cluster.betaJournal).size());
+    }
+
+    @Test
     void shouldNotSendSupersededEntries()
     {
         store(cluster.alphaJournal, entries.start(FIRST_EPOCH, 1, 1));
