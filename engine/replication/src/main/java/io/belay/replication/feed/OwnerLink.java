@@ -167,6 +167,12 @@ public final class OwnerLink
         return isFirstHeartbeatOverdue;
     }
 
+    /** Returns the time since the standby was last heard from. */
+    public long silenceNs(final long nowNs)
+    {
+        return nowNs - lastActivityNs;
+    }
+
     /** Marks the standby as unresponsive and returns true, if it was alive and has timed out. */
     boolean expire(final long nowNs, final long timeoutNs)
     {

@@ -85,18 +85,37 @@ public final class OwnerLinks
             link.hasAnnouncedLeases = false;
             link.catchUp.expireSuspended(nowNs);
             heartbeat(link);
-            if (link.expire(nowNs, node.config().replicaTimeoutNs()))
-            {
-                link.unresponsiveMessage = link.describeSilence();
-                loseStandby(link, nowNs, link.unresponsiveMessage);
-            }
-            else if (link.isFirstHeartbeatOverdue(nowNs, startNs, node.config().replicaTimeoutNs()))
+            if (!expire(link, nowNs) && link.isFirstHeartbeatOverdue(nowNs, startNs, node.config().replicaTimeoutNs()))
             {
                 link.unresponsiveMessage = "standby " + link.standbyName +
                     " has not responded yet; until it does, markets that need it accept no appends";
                 node.reportCondition(link.unresponsiveMessage, true); // Not an error, because nodes may be started in any order.
             }
         }
+    }
+
+    /** Detects a timeout between two heartbeats, where a follower may be waiting to replace the standby. */
+    public void checkLiveness(final long nowNs)
+    {
+        for (int i = links.size() - 1; i >= 0; i--)
+        {
+            if (links.get(i).hasAnnouncedFollowers)
+            {
+                expire(links.get(i), nowNs);
+            }
+        }
+    }
+
+    private boolean expire(final OwnerLink link, final long nowNs)
+    {
+        final boolean hasExpired = link.expire(nowNs, node.config().replicaTimeoutNs());
+        if (hasExpired)
+        {
+            link.unresponsiveMessage = link.describeSilence();
+            loseStandby(link, nowNs, link.unresponsiveMessage);
+        }
+
+        return hasExpired;
     }
 
     /** Retries the heartbeats that were back pressured, so that a busy owner is not mistaken for an unresponsive one. */

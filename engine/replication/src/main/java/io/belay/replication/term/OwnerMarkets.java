@@ -126,6 +126,7 @@ public final class OwnerMarkets
     {
         nodes.liveness.tick();
         nodes.restartInquiry.poll(nowNs);
+        links.checkLiveness(nowNs);
         if (node.disk().check())
         {
             if (node.disk().isStalled())

@@ -37,6 +37,7 @@ final class OwnerRules
     private final StandbySelector selector;
     private boolean hasBeenLive;
     private boolean isStandbyUnavailable;
+    private boolean isPermitRequestedEarly;
     private long unavailableSinceNs;
     private int joinTimeoutFactor = 1;
 
@@ -91,6 +92,29 @@ final class OwnerRules
         node.events.onFailover(market.log().marketId());
 
         return OwnershipDecision.begin(next, reason);
+    }
+
+    /**
+     * Requests the permit once the standby has been silent for half its timeout, so that a swap does not wait for the
+     * coordinators, and releases it if the standby responds. Called at every liveness check while the market is live at W=2.
+     */
+    void prepareSwap(final long nowNs)
+    {
+        final int standbyNodeId = market.term.partnerNodeId();
+        final boolean isSilent = links.to(standbyNodeId).silenceNs(nowNs) >
+            Math.max(node.config().replicaTimeoutNs() / 2, 2 * node.config().heartbeatIntervalNs());
+        final boolean isWanted = isSilent && market.definition.degrades() && !node.disk().isStalled() &&
+            null != selector.bestFollower(standbyNodeId);
+        if (isWanted)
+        {
+            permit.isHeld();
+        }
+        else if (isPermitRequestedEarly)
+        {
+            permit.release(quorum.local().journalId, market.log().chain());
+        }
+
+        isPermitRequestedEarly = isWanted;
     }
 
     /** Checks for a missing owner. Called periodically while another node owns the market and no change is running. */

@@ -373,6 +373,10 @@ final class TermStateMachine
         {
             apply(market.rules.onLivenessCheck(), nowNs);
         }
+        else if (market.definition.hasFollowers() && OwnerState.LIVE == market.state() && 2 == market.term.w())
+        {
+            market.rules.prepareSwap(nowNs);
+        }
     }
 
     /** Does the periodic checks that no message triggers. */
