@@ -44,6 +44,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private static final long OPEN_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(300);
     private static final int TIMEOUT_DOUBLINGS_MAX = 5;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** The time in which the coordinators normally notice that their leader has failed, and elect another. */
+    private static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     /** How long the leader must be unreachable before the listener is notified. Longer than an election. */
     private static final long UNREACHABLE_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
@@ -69,6 +71,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private int attemptCount;
     /** Whether the last session used an ephemeral port. */
     private boolean isAnyPort;
+    private boolean repeatsConnects;
+    private long connectNs;
     private boolean isIdle;
     private long neededNs = clock.nanoTime();
     private long retryNs = clock.nanoTime();
@@ -151,6 +155,15 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         this.listener = listener;
     }
 
+    /**
+     * Makes this client repeat a connection request every 100 ms for as long as an election takes, without waiting for the
+     * earlier ones to time out. A request that arrives during an election is never answered. Call it before the first poll.
+     */
+    public void repeatConnects()
+    {
+        repeatsConnects = true;
+    }
+
     @Override
     public boolean propose(final DirectBuffer buffer, final int offset, final int length)
     {
@@ -203,7 +216,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         final long nowNs = clock.nanoTime();
         try
         {
-            return null != session ? pollSession(nowNs) : connects.isEmpty() ? startConnect(nowNs) : pollConnects();
+            return null != session ? pollSession(nowNs) : connects.isEmpty() ? startConnect(nowNs) : pollConnects(nowNs);
         }
         catch (final RuntimeException ex) // Various exceptions signal the loss of the driver, the coordinators or the route.
         {
@@ -300,6 +313,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 
     private AeronCluster.AsyncConnect connect(final List<String> endpoints, final String responseAddress)
     {
+        connectNs = clock.nanoTime();
         final String responseHost = responseAddress.startsWith(":") ? localHost(endpoints) : "";
 
         return AeronCluster.asyncConnect(new AeronCluster.Context()
@@ -384,8 +398,13 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         return localAddress.replaceFirst("%[^]]*", "");
     }
 
-    private int pollConnects()
+    private int pollConnects(final long nowNs)
     {
+        if (repeatsConnects && nowNs - connectNs > RETRY_NS && nowNs - reachedNs < ELECTION_NS)
+        {
+            connects.add(connect(endpoints(members.all()), configuredResponseEndpoint));
+        }
+
         int work = 0;
         for (int i = 0; i < connects.size(); i++)
         {

@@ -493,6 +493,11 @@ public final class NodeWiring implements AutoCloseable
             final CoordinatorLog log = new CoordinatorLog(config.group(), links.streams().aeron().context().aeronDirectoryName(),
                 config.self().endpoint(), losses);
             closeables.push(log);
+            if (config.markets().stream().anyMatch(MarketDefinition::hasFollowers))
+            {
+                log.repeatConnects(); // A swap may need a permit just after the leader has died with its node.
+            }
+
             final CoordinatorArbiter coordinatorArbiter =
                 new CoordinatorArbiter(config.self().id(), log, nanoClock, names::get, snapshots::list);
             files = coordinatorArbiter.files();
