@@ -93,6 +93,12 @@ public final class JournalFrames
         new JournalFrames().read(directory, 0, handler);
     }
 
+    /** Like {@link #read(Path, Handler)}, from a journal sequence on. */
+    public static void readFrom(final Path directory, final long fromSequence, final Handler handler) throws IOException
+    {
+        new JournalFrames().read(directory, fromSequence, handler);
+    }
+
     private void read(final Path directory, final long fromSequence, final Handler handler) throws IOException
     {
         final JournalFiles files = JournalFiles.open(directory);

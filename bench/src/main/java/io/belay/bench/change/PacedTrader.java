@@ -87,7 +87,12 @@ public final class PacedTrader
     /** Starts appending on a separate thread. */
     void start()
     {
-        market = client.market(MARKET);
+        start(MARKET);
+    }
+
+    void start(final String marketName)
+    {
+        market = client.market(marketName);
         lastAckNs = System.nanoTime();
         thread.start();
     }

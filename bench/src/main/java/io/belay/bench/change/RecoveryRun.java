@@ -45,6 +45,7 @@ public final class RecoveryRun
 
     private final LocalCluster cluster;
     private final int bytes;
+    private final String market;
 
     /** The latencies of live appends in a measurement window, their longest gap, and the length of the window. */
     public record Traffic(int rate, int bytes, Histogram times, long longestNs, long windowNs)
@@ -86,6 +87,13 @@ public final class RecoveryRun
 
     public RecoveryRun(final LocalCluster cluster, final int bytes)
     {
+        this(cluster, bytes, PacedTrader.MARKET);
+    }
+
+    /** Creates a run that appends to another market of a cluster that is already running. */
+    public RecoveryRun(final LocalCluster cluster, final int bytes, final String market)
+    {
+        this.market = market;
         this.cluster = cluster;
         this.bytes = bytes;
     }
@@ -246,7 +254,7 @@ public final class RecoveryRun
     private PacedTrader startTrader(final int rate)
     {
         final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, OWNER), rate, bytes);
-        trader.start();
+        trader.start(market);
 
         return trader;
     }

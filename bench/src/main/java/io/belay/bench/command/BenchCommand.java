@@ -12,6 +12,7 @@ import io.belay.bench.compare.StartUpCommand;
 import io.belay.bench.engine.EngineCommand;
 import io.belay.bench.faults.FaultsCommand;
 import io.belay.bench.files.FilesCommand;
+import io.belay.bench.followers.FollowersCommand;
 import io.belay.bench.kv.KvCommand;
 import io.belay.bench.redis.RedisCommand;
 import io.belay.bench.report.CheckCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
         ChangesCommand.class,
         RecoveryCommand.class,
         FaultsCommand.class,
+        FollowersCommand.class,
         SiteCommand.class,
         FanoutCommand.class,
         LinksCommand.class,

@@ -115,7 +115,7 @@ record Contenders(BelaySettings settings, Loads loads, boolean isCore, ReplicaNe
         return new Contender(name, plans, (site, round) -> new LinkCheck(withoutDriver(site, name, round, ""), network));
     }
 
-    private Contender cluster(final String name)
+    Contender cluster(final String name)
     {
         final Contender peer = peer(name);
 

@@ -86,7 +86,18 @@ public final class HostLink
     /** Drops a percentage of the arriving packets, above 0 and up to 100. The kernel chooses them, so no seed repeats a run. */
     public void dropAtRandom(final double percent)
     {
-        drop("numgen random mod " + PARTS_PER_MILLION + " <= " + (Math.round(percent / 100 * PARTS_PER_MILLION) - 1));
+        drop(atRandom(percent));
+    }
+
+    /** Like {@link #dropAtRandom}, for the packets of one sender. */
+    public void dropAtRandomFrom(final HostLink sender, final double percent)
+    {
+        drop("ether saddr " + sender.macAddress + " " + atRandom(percent));
+    }
+
+    private static String atRandom(final double percent)
+    {
+        return "numgen random mod " + PARTS_PER_MILLION + " <= " + (Math.round(percent / 100 * PARTS_PER_MILLION) - 1);
     }
 
     /** Returns the number of packets that the nftables rules of the link and of the host have dropped. */
@@ -121,7 +132,13 @@ public final class HostLink
      */
     public void delay(final int delayMs, final int jitterMs)
     {
-        delay.start(delayMs, jitterMs);
+        delay.start(delayMs, jitterMs, false);
+    }
+
+    /** Like {@link #delay} without jitter, for the packets that the host receives too. It excludes a rate limit. */
+    public void delayBothWays(final int delayMs)
+    {
+        delay.start(delayMs, 0, true);
     }
 
     /** Returns the number of bytes that the host has sent, including all headers and the packets that were dropped later. */

@@ -1,8 +1,8 @@
 package io.belay.bench.network;
 
 /**
- * Delays the packets that a host sends. It uses netem if the kernel has that. Otherwise the link passes through VDE's
- * {@code wirefilter}, which runs in user space, and carries no jumbo frames.
+ * Delays the packets that a host sends, or all of its packets. It uses netem if the kernel has that. Otherwise the link passes
+ * through VDE's {@code wirefilter}, which runs in user space, and carries no jumbo frames.
  */
 final class LinkDelay
 {
@@ -49,17 +49,28 @@ final class LinkDelay
         this.port = port;
     }
 
-    void start(final int delayMs, final int jitterMs)
+    void start(final int delayMs, final int jitterMs, final boolean isBothWays)
     {
         stop();
-        if (succeeds(host, "tc qdisc add dev eth0 root netem limit 100000 delay " + delayMs + "ms " + jitterMs + "ms"))
+        final String netem = " root netem limit 100000 delay " + delayMs + "ms " + jitterMs + "ms";
+        if (succeeds(host, "tc qdisc add dev eth0" + netem))
         {
-            removal = () -> host.run("tc qdisc delete dev eth0 root");
+            final Runnable sentRemoval = () -> host.run("tc qdisc delete dev eth0 root");
+            removal = sentRemoval;
+            if (isBothWays)
+            {
+                bridge.run("tc qdisc add dev $1" + netem, port);
+                removal = () ->
+                {
+                    sentRemoval.run();
+                    bridge.run("tc qdisc delete dev $1 root", port);
+                };
+            }
         }
         else if (succeeds(bridge, "command -v vde_switch && command -v wirefilter && [ -w /dev/net/tun ]"))
         {
             bridge.run(INSERT_WIREFILTER, port, bridge.scratchName(),
-                "--delay LR" + delayMs + (0 == jitterMs ? "" : "+" + jitterMs + " --nofifo"));
+                "--delay " + (isBothWays ? "" : "LR") + delayMs + (0 == jitterMs ? "" : "+" + jitterMs + " --nofifo"));
             EthernetSwitch.awaitForwarding(bridge);
             bridge.run("ip link set $1 master $1-bridge", port);
             removal = () -> bridge.run(REMOVE_WIREFILTER, port, bridge.scratchName());

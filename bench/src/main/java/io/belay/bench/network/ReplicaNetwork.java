@@ -20,6 +20,7 @@ public final class ReplicaNetwork implements AutoCloseable
 
     private final int mtu;
     private final List<AutoCloseable> resources = new ArrayList<>();
+    private final List<HostLink> links = new ArrayList<>();
     private Hosts hosts;
 
     public ReplicaNetwork(final int mtu)
@@ -45,7 +46,8 @@ public final class ReplicaNetwork implements AutoCloseable
             {
                 final Namespace host = new Namespace();
                 resources.add(host);
-                bridge.connect(host, Hosts.namespaceAddress(i)).limitAllPackets(mtu);
+                links.add(bridge.connect(host, Hosts.namespaceAddress(i)));
+                links.get(i).limitAllPackets(mtu);
                 pids.add(host.pid());
             }
 
@@ -68,6 +70,12 @@ public final class ReplicaNetwork implements AutoCloseable
         return hosts;
     }
 
+    /** Returns the link of each host, or an empty list on loopback. */
+    public List<HostLink> links()
+    {
+        return List.copyOf(links);
+    }
+
     public int mtu()
     {
         return mtu;
@@ -87,5 +95,6 @@ public final class ReplicaNetwork implements AutoCloseable
     {
         CloseHelper.closeAll(resources);
         resources.clear();
+        links.clear();
     }
 }

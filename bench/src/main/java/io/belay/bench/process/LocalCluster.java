@@ -56,7 +56,6 @@ public final class LocalCluster implements AutoCloseable
     /** The setting that gives each node an embedded media driver. The owner's driver then uses the shared driver's directory. */
     public static final String EMBEDDED = "belay.driver.embedded=true";
 
-    private static final Map<String, String> COORDINATORS_BY_NODE = Map.of(OWNER, "c1", STANDBY, "c2");
     private static final List<String> DRIVER_KEYS =
         List.of(LinkConfig.MODE_KEY, "belay.cpu.driver", "belay.compiler.", "belay.driver.offload", "aeron.");
     private static final long EXIT_TIMEOUT_MS = 10_000;
@@ -68,6 +67,7 @@ public final class LocalCluster implements AutoCloseable
     private final ShutdownHook cleaner;
     private final Map<String, ChildProcess> running = new LinkedHashMap<>();
     private final Map<String, List<String>> prefixes = new LinkedHashMap<>();
+    private final Map<String, String> coordinatorsByNode = new ConcurrentHashMap<>(Map.of(OWNER, "c1", STANDBY, "c2"));
     private final Set<String> launched = new HashSet<>();
     private final Set<String> nodes = new HashSet<>();
     /** The machines whose directories are deleted on close, unless the journals are kept. */
@@ -212,9 +212,9 @@ public final class LocalCluster implements AutoCloseable
         final boolean hasOwnDriver = lines.contains(EMBEDDED) || null != driver(node);
         final ClusterConfig own = config.forNode(node, directories.node(node))
             .with("aeron.dir", directories.aeron(hasOwnDriver ? node : OWNER).toString());
-        if (hasCoordinators && COORDINATORS_BY_NODE.containsKey(node))
+        if (hasCoordinators && coordinatorsByNode.containsKey(node))
         {
-            own.with(CoordinatorConfig.MEMBER, COORDINATORS_BY_NODE.get(node));
+            own.with(CoordinatorConfig.MEMBER, coordinatorsByNode.get(node));
         }
 
         try
@@ -225,6 +225,12 @@ public final class LocalCluster implements AutoCloseable
         {
             throw new RunException(ExitCodes.PRECONDITION, "cannot write " + file(node) + ": " + ex, ex);
         }
+    }
+
+    /** Runs {@link #COORDINATOR} inside a third node instead. Call it before that node starts. */
+    public void embedCoordinator(final String node)
+    {
+        coordinatorsByNode.put(node, COORDINATOR);
     }
 
     /** Launches {@link #COORDINATOR}. */
@@ -497,7 +503,7 @@ public final class LocalCluster implements AutoCloseable
         if (hasCoordinators)
         {
             // A coordinator that was killed, or stopped during its start, leaves its driver's directory in shared memory.
-            COORDINATORS_BY_NODE.forEach((node, name) -> deleteDriverOf(name, directories.node(node).resolve("coordinator")));
+            coordinatorsByNode.forEach((node, name) -> deleteDriverOf(name, directories.node(node).resolve("coordinator")));
             deleteDriverOf(COORDINATOR, directories.node(COORDINATOR));
         }
 

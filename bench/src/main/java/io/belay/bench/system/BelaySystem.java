@@ -63,14 +63,24 @@ public final class BelaySystem
     private BelaySystem(final LocalCluster cluster, final BelaySettings settings, final Hosts hosts, final String... nodes)
         throws RunException, InterruptedException
     {
+        this(hosts, cluster, settings);
+        prepare(cluster, settings, hosts, IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList());
+        cluster.start(nodes);
+    }
+
+    private BelaySystem(final Hosts hosts, final LocalCluster cluster, final BelaySettings settings)
+    {
         this.cluster = cluster;
         this.hosts = hosts;
         this.settings = settings;
         processes = cluster.processes();
         directories = cluster.directories();
-        final List<String> markets = IntStream.range(0, settings.markets()).mapToObj(BelaySystem::marketName).toList();
-        prepare(cluster, settings, hosts, markets);
-        cluster.start(nodes);
+    }
+
+    /** Returns the system for nodes that the caller has started, with the markets of {@link #marketName}. */
+    public static BelaySystem running(final LocalCluster cluster, final BelaySettings settings, final Hosts hosts)
+    {
+        return new BelaySystem(hosts, cluster, settings);
     }
 
     /** Configures a pair on the first two hosts, and starts its media drivers. */

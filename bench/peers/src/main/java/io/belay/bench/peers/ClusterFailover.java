@@ -19,6 +19,7 @@ import io.belay.bench.load.LoadException;
 import io.belay.bench.load.LoadIdleStrategies;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.result.BenchFile.Figure;
+import io.belay.bench.result.FollowerGoals;
 import io.belay.support.child.ChildProcess;
 import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
@@ -51,6 +52,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private long answeredTerm = -1;
     private long answeredNs;
     private long betweenLeadersNs;
+    private long newLeaderNs;
+    private long longestGapNs;
+    /** The time from the last kill of a leader to the first response of its successor. */
+    private long sinceKillNs;
 
     private ClusterFailover(final ChildSpec spec, final long rate)
     {
@@ -58,7 +63,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         site = new ClusterResources(spec, SYNC_LEVEL);
     }
 
-    /** Runs the benchmark. The spec has the options {@code failovers} and {@code rate} (requests per second). */
+    /** Runs the benchmark. Its options are {@code rate} (requests per second), and {@code failovers} or {@code rounds}. */
     static ChildResult run(final ChildSpec spec) throws InterruptedException
     {
         final long count = spec.number("failovers", 1);
@@ -68,10 +73,18 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         try (ClusterFailover cluster = new ClusterFailover(spec, rate))
         {
             cluster.start();
-            for (int i = 1; i <= count; i++)
+            cluster.sendFor(spec.number("warmupNs", 0));
+            if (FollowerGoals.CLUSTER.equals(spec.system()))
             {
-                figures.add(new Figure(spec.system(), i, cluster.failOver() / NS_PER_MS, "ms",
-                    "from the old leader's last answer to the first of the new one"));
+                cluster.killInTurn(spec.number("rounds", 1), figures);
+            }
+            else
+            {
+                for (int i = 1; i <= count; i++)
+                {
+                    figures.add(new Figure(spec.system(), i, cluster.failOver() / NS_PER_MS, "ms",
+                        "from the old leader's last answer to the first of the new one"));
+                }
             }
         }
         catch (final LoadException ex)
@@ -120,9 +133,9 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         final String name = "member " + id;
         try
         {
-            members[id] = ChildProcess.start(name, JavaCommand.ofThisProcess().running(
-                ClusterMemberMain.class, ClusterMemberMain.arguments(site.layout(), id, ++starts)), ClusterMemberMain.READY, null,
-                (line) -> {});
+            members[id] = ChildProcess.start(name, site.layout().hosts().command(id, JavaCommand.ofThisProcess().running(
+                ClusterMemberMain.class, ClusterMemberMain.arguments(site.layout(), id, ++starts))), ClusterMemberMain.READY,
+                null, (line) -> {});
         }
         catch (final IOException ex)
         {
@@ -162,17 +175,68 @@ final class ClusterFailover implements EgressListener, AutoCloseable
      */
     private long failOver() throws InterruptedException
     {
-        final long startNs = System.nanoTime();
-        sendUntil(() -> System.nanoTime() - startNs > SETTLE_NS, "");
+        sendFor(SETTLE_NS);
         final int leader = client.leaderMemberId();
         final long oldTerm = answeredTerm;
+        final long killNs = System.nanoTime();
         members[leader].kill();
         sendUntil(() -> answeredTerm != oldTerm, "no response since the leader was killed");
         final long gapNs = betweenLeadersNs;
+        sinceKillNs = newLeaderNs - killNs;
         startMember(leader);
         sendUntil(this::haveAllJoined, "member " + leader + " has not rejoined");
 
         return gapNs;
+    }
+
+    private void killInTurn(final long rounds, final List<Figure> figures) throws InterruptedException
+    {
+        for (int round = 1; round <= rounds; round++)
+        {
+            failOver();
+            figures.add(new Figure(FollowerGoals.LEADER_KILLED, round, sinceKillNs / NS_PER_MS, "ms",
+                "Aeron Cluster: kill of the leader, to the next response"));
+            figures.add(new Figure(FollowerGoals.FOLLOWER_KILLED, round, killFollower() / NS_PER_MS, "ms",
+                "Aeron Cluster: kill of a follower, longest gap between responses"));
+        }
+    }
+
+    /** Kills a follower, and returns the longest time without a response until well after its timeout. Then restarts it. */
+    private long killFollower() throws InterruptedException
+    {
+        sendFor(SETTLE_NS);
+        final int follower = (client.leaderMemberId() + 1) % members.length;
+        ProcessHandle.of(members[follower].pid()).ifPresent(ProcessHandle::destroyForcibly); // Waiting would be a gap.
+        longestGapNs = 0;
+        sendFor(SETTLE_NS + 2 * TimeUnit.MILLISECONDS.toNanos(ClusterTuning.HEARTBEAT_TIMEOUT_MS));
+        final long endNs = System.nanoTime();
+        sendUntil(() -> answeredNs - endNs > 0, "no response since a follower was killed");
+        final long gapNs = longestGapNs;
+
+        members[follower].kill();
+        startMember(follower);
+        sendUntil(this::haveAllJoined, "member " + follower + " has not rejoined");
+
+        return gapNs;
+    }
+
+    private void sendFor(final long durationNs)
+    {
+        final long startNs = System.nanoTime();
+        while (System.nanoTime() - startNs < durationNs)
+        {
+            poll();
+        }
+    }
+
+    private void poll()
+    {
+        if (client.isClosed())
+        {
+            connect();
+        }
+
+        idle.idle(client.pollEgress() + client.pollStateChanges() + send());
     }
 
     private void sendUntil(final BooleanSupplier isDone, final String timeoutMessage)
@@ -180,12 +244,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         final long startNs = System.nanoTime();
         while (!isDone.getAsBoolean())
         {
-            if (client.isClosed())
-            {
-                connect();
-            }
-
-            idle.idle(client.pollEgress() + client.pollStateChanges() + send());
+            poll();
             if (System.nanoTime() - startNs > TIMEOUT_NS)
             {
                 throw new LoadException(
@@ -236,8 +295,10 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         {
             answeredTerm = term;
             betweenLeadersNs = nowNs - answeredNs;
+            newLeaderNs = nowNs;
         }
 
+        longestGapNs = Math.max(longestGapNs, nowNs - answeredNs);
         answeredNs = nowNs;
     }
 

@@ -11,6 +11,7 @@ import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.driver.MaxMulticastFlowControlSupplier;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MinMulticastFlowControlSupplier;
 import io.aeron.driver.ThreadingMode;
@@ -88,13 +89,16 @@ final class ClusterMember implements AutoCloseable
             .termBufferSparseFile(true)
             .publicationTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
             .ipcTermBufferLength(ClusterLayout.LOG_TERM_BYTES)
-            .mtuLength(ClusterTuning.RATE == tuning ? layout.hosts().datagramBytes() : ClusterLayout.MTU_BYTES)
+            .mtuLength(ClusterTuning.RATE == tuning || !layout.hosts().isLoopback() ?
+                layout.hosts().datagramBytes() : ClusterLayout.MTU_BYTES)
             .ipcMtuLength(ClusterLayout.MTU_BYTES)
             .socketSndbufLength(ClusterLayout.WINDOW_BYTES)
             .socketRcvbufLength(ClusterLayout.WINDOW_BYTES)
             .initialWindowLength(ClusterLayout.WINDOW_BYTES)
             .spiesSimulateConnection(true)
-            .multicastFlowControlSupplier(new MinMulticastFlowControlSupplier())
+            // With the minimum, a leader would wait for a dead follower until that has timed out.
+            .multicastFlowControlSupplier(
+                ClusterTuning.RATE == tuning ? new MinMulticastFlowControlSupplier() : new MaxMulticastFlowControlSupplier())
             .performStorageChecks(false)
             .errorHandler(errors);
     }

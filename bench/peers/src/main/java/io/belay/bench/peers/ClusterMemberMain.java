@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import io.belay.bench.network.Hosts;
 import io.belay.bench.process.ParentGuard;
 import io.belay.bench.process.Until;
+import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ClusterThreads;
 
 /**
@@ -27,7 +28,7 @@ final class ClusterMemberMain
     static List<String> arguments(final ClusterLayout layout, final int id, final int start)
     {
         return List.of(layout.data().toString(), layout.memory().toString(), Integer.toString(layout.firstPort()),
-            Integer.toString(layout.syncLevel()), Integer.toString(id), Integer.toString(start));
+            Integer.toString(layout.syncLevel()), Integer.toString(id), Integer.toString(start), BenchJson.line(layout.hosts()));
     }
 
     /**
@@ -40,7 +41,8 @@ final class ClusterMemberMain
     {
         new ParentGuard(List.of());
         final ClusterLayout layout = new ClusterLayout(
-            Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]), Hosts.LOOPBACK);
+            Path.of(args[0]), Path.of(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]),
+            BenchJson.ofLine(args[6], Hosts.class));
         final int id = Integer.parseInt(args[4]);
         try (ClusterMember member = new ClusterMember(
             layout, ClusterTuning.FAILOVER, id, "member-" + id + "-" + args[5], ClusterThreads.FOUR,

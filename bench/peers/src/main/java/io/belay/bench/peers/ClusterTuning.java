@@ -4,6 +4,7 @@ import java.io.File;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.ConsensusModule;
+import io.belay.bench.result.FollowerGoals;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -64,7 +65,7 @@ enum ClusterTuning
         }
     };
 
-    static final long HEARTBEAT_TIMEOUT_MS = 750;
+    static final long HEARTBEAT_TIMEOUT_MS = Long.getLong(FollowerGoals.CLUSTER_TIMEOUT_PROPERTY, 750);
     static final long HEARTBEAT_INTERVAL_MS = 50;
     static final long ELECTION_TIMEOUT_MS = 150;
     static final long ELECTION_INTERVAL_MS = 20;

@@ -14,6 +14,7 @@ import io.belay.bench.process.LoadProcess;
 import io.belay.bench.result.BenchJson;
 import io.belay.bench.result.ChangeGoals;
 import io.belay.bench.result.ClusterThreads;
+import io.belay.bench.result.FollowerGoals;
 import io.belay.bench.result.Goals;
 
 /**
@@ -32,7 +33,7 @@ public final class PeersMain
     public static void main(final String[] args) throws InterruptedException
     {
         final ChildSpec spec = BenchJson.ofLine(args[0], ChildSpec.class);
-        if (ChangeGoals.CLUSTER.equals(spec.system()))
+        if (ChangeGoals.CLUSTER.equals(spec.system()) || FollowerGoals.CLUSTER.equals(spec.system()))
         {
             ChildMain.run((parent) -> System.out.println(ChildMain.DONE + BenchJson.line(ClusterFailover.run(spec))),
                 spec.data(), spec.shared());

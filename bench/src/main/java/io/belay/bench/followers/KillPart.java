@@ -1,0 +1,173 @@
+package io.belay.bench.followers;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import io.belay.bench.audit.JournalFrames;
+import io.belay.bench.process.LocalCluster;
+import io.belay.bench.process.RunException;
+import io.belay.bench.result.FollowerGoals;
+import io.belay.bench.result.Goal;
+import io.belay.bench.run.Duration;
+import io.belay.bench.run.Findings;
+import io.belay.bench.run.Part;
+import io.belay.bench.run.PartRecorder;
+import io.belay.bench.system.BelaySystem;
+import io.belay.coordination.cluster.GroupMembers;
+import io.belay.coordination.server.CoordinatorAdminClient;
+import io.belay.coordination.server.CoordinatorAdminClient.CoordinatorQueryResult;
+import io.belay.journal.Cycle;
+import io.belay.journal.JournalFiles;
+
+/**
+ * Kills the owner and the standby in turn, each with its coordinator, and restarts the node after the swap. Then it looks for
+ * every acknowledged append in all three journals.
+ *
+ * @param kills the number of kills, without goals of speed; or 0 for two in each round, after a time of undisturbed load.
+ */
+record KillPart(String name, int markets, int kills, Duration timeout, Duration warmup) implements Part<Trio>
+{
+    private static final long SETTLE_MS = 1_000;
+    private static final long QUERY_INTERVAL_MS = 100;
+    private static final long QUERY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final double RESTART_SECONDS = 4;
+
+    @Override
+    public double seconds(final int rounds)
+    {
+        return warmup.seconds() + killCount(rounds) * (timeout.seconds() + RESTART_SECONDS + (isTimed() ? SETTLE_MS / 1e3 : 0));
+    }
+
+    @Override
+    public List<Goal> goals(final Findings found)
+    {
+        return isTimed() ? FollowerGoals.swap(found.results(), name, markets, timeoutMs()) :
+            FollowerGoals.safety(found.results(), name, kills);
+    }
+
+    private boolean isTimed()
+    {
+        return 0 == kills;
+    }
+
+    private int killCount(final int rounds)
+    {
+        return isTimed() ? 2 * rounds : kills;
+    }
+
+    private long timeoutMs()
+    {
+        return TimeUnit.NANOSECONDS.toMillis(timeout.ns());
+    }
+
+    @Override
+    public void measure(final Trio trio, final PartRecorder notes, final int rounds)
+        throws RunException, IOException, InterruptedException
+    {
+        final LocalCluster cluster = trio.cluster();
+        final List<String> names = IntStream.range(0, markets).mapToObj(BelaySystem::marketName).toList();
+        final GroupMembers coordinators = trio.useCoordinators();
+        trio.start(names, List.of("belay.market.standby.lost=ARBITER", "belay.market.failover.after=" + timeoutMs() + "ms",
+            "belay.replica.timeout=" + timeoutMs() + "ms"));
+        cluster.keep(true); // Until the journals have passed the audit.
+        final Map<Path, Long> auditedFrom = newestFiles(cluster);
+        try (SteadyClient client = new SteadyClient(cluster, names))
+        {
+            client.start();
+            TimeUnit.NANOSECONDS.sleep(warmup.ns());
+            for (int i = 0; i < killCount(rounds); i++)
+            {
+                kill(trio, coordinators, client, notes, i);
+            }
+
+            client.finish();
+            trio.awaitCopies(trio.awaitOwner());
+            cluster.kill(Trio.NODES.toArray(String[]::new));
+            cluster.keep(!audit(client.acks(), auditedFrom, notes));
+        }
+    }
+
+    private void kill(
+        final Trio trio, final GroupMembers coordinators, final SteadyClient client, final PartRecorder notes, final int index)
+        throws RunException, InterruptedException
+    {
+        final LocalCluster cluster = trio.cluster();
+        trio.awaitCopies(trio.awaitOwner());
+        final String leader = Trio.NODES.get(awaitLeader(cluster, coordinators).id());
+        TimeUnit.MILLISECONDS.sleep(isTimed() ? SETTLE_MS : 0);
+
+        final boolean isOwner = 0 == index % 2;
+        final String owner = trio.awaitOwner();
+        final String victim = isOwner ? owner : cluster.markets(owner).get(0).standby();
+        client.acks().expectNewEpochs();
+        final long killNs = cluster.kill(victim);
+        client.await("a market has acknowledged nothing at W=2 since " + victim + " was killed", client.acks()::hasResumed);
+        notes.figure(name + (isOwner ? FollowerGoals.OWNER_KILLED : FollowerGoals.STANDBY_KILLED), index / 2 + 1,
+            (client.acks().resumedNs() - killNs) / 1e6, "ms",
+            "kill of the " + (isOwner ? "owner" : "standby") + (victim.equals(leader) ? " and the leading coordinator" : ""));
+        cluster.start(victim);
+    }
+
+    /** Waits until all coordinators take part, because the next kill would otherwise leave no majority. */
+    private static GroupMembers.Member awaitLeader(final LocalCluster cluster, final GroupMembers members)
+        throws RunException, InterruptedException
+    {
+        final CoordinatorQueryResult[] last = new CoordinatorQueryResult[1];
+        try (CoordinatorAdminClient client = new CoordinatorAdminClient(members, cluster.directories().aeron().toString()))
+        {
+            cluster.await("a coordinator has not joined", QUERY_INTERVAL_MS, Trio.TIMEOUT_NS, () ->
+            {
+                last[0] = client.query(QUERY_TIMEOUT_NS);
+
+                return null != last[0].leader() && members.all().stream().allMatch(last[0]::isParticipating);
+            });
+        }
+
+        return last[0].leader();
+    }
+
+    /** Returns the first sequence of each journal's newest file, so that the audit can skip the initial data. */
+    private static Map<Path, Long> newestFiles(final LocalCluster cluster) throws IOException
+    {
+        final Map<Path, Long> sequences = new HashMap<>();
+        for (final String node : Trio.NODES)
+        {
+            final Path journal = cluster.directories().journal(node);
+            sequences.put(journal, JournalFiles.open(journal).cycles().stream().mapToLong(Cycle::firstSequence).max().orElse(1));
+        }
+
+        return sequences;
+    }
+
+    /** An append is lost unless every journal has it, with the txid that was acknowledged. */
+    private boolean audit(final AckLog acks, final Map<Path, Long> fromSequences, final PartRecorder notes) throws IOException
+    {
+        final BitSet everywhere = new BitSet();
+        everywhere.set(1, (int)acks.count() + 1);
+        for (final Map.Entry<Path, Long> journal : fromSequences.entrySet())
+        {
+            final BitSet found = new BitSet();
+            JournalFrames.readFrom(journal.getKey(), journal.getValue(), (frame, buffer, offset) -> acks.match(frame, found));
+            everywhere.and(found);
+        }
+
+        final long lost = acks.count() - everywhere.cardinality();
+        final String total = String.format(Locale.ROOT, " of %,d", acks.count());
+        notes.figure(name + FollowerGoals.DEGRADED, 1, (double)acks.degradedCount(), "appends", "acknowledged at W=1," + total);
+        notes.figure(name + FollowerGoals.LOST, 1, (double)lost, "appends", "missing from a journal," + total);
+        final boolean isClean = 0 == lost && 0 == acks.degradedCount();
+        if (!isClean)
+        {
+            notes.failures().add(name + ": an acknowledged append was not on two disks, or is lost; the journals are kept");
+        }
+
+        return isClean;
+    }
+}
