@@ -253,7 +253,8 @@ public final class RecoveryRun
 
     private PacedTrader startTrader(final int rate)
     {
-        final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, OWNER), rate, bytes);
+        final boolean acceptsRemote = cluster.config().properties().containsKey("belay.node." + OWNER + ".clients");
+        final PacedTrader trader = new PacedTrader(PacedTrader.context(cluster, OWNER).remote(acceptsRemote), rate, bytes);
         trader.start(market);
 
         return trader;

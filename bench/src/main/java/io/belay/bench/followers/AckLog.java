@@ -1,6 +1,7 @@
 package io.belay.bench.followers;
 
 import java.util.BitSet;
+import java.util.List;
 
 import io.belay.bench.audit.Frame;
 import org.agrona.collections.Long2LongHashMap;
@@ -70,12 +71,12 @@ final class AckLog
     }
 
     /** Call it just before a replica is killed. An outcome of the old replicas that arrives later then ends no pause. */
-    synchronized void expectNewEpochs()
+    synchronized void expectNewEpochs(final List<Long> affectedMarketIds)
     {
-        epochs.forEachLong(awaitedEpochs::put);
+        affectedMarketIds.forEach((id) -> awaitedEpochs.put((long)id, epochs.get((long)id)));
     }
 
-    /** Returns whether every market has acknowledged an append in a new epoch at W=2. */
+    /** Returns whether each of those markets has acknowledged an append in a new epoch at W=2. */
     synchronized boolean hasResumed()
     {
         return awaitedEpochs.isEmpty();

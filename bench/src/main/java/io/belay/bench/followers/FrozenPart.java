@@ -77,7 +77,7 @@ record FrozenPart(Duration warmup, Duration duration) implements Part<Trio>
                 else
                 {
                     appendBesideFrozen(trio).addTo(notes.found(), FollowerGoals.FROZEN, round, "frozen follower");
-                    trio.awaitCopies(OWNER);
+                    trio.awaitCopies();
                 }
             }
         }

@@ -25,6 +25,7 @@ import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.coordination.server.CoordinatorAdminClient.CoordinatorQueryResult;
 import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
+import io.belay.node.NodeStatus;
 
 /**
  * Kills the owner and the standby in turn, each with its coordinator, and restarts the node after the swap. Then it looks for
@@ -88,7 +89,7 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
             }
 
             client.finish();
-            trio.awaitCopies(trio.awaitOwner());
+            trio.awaitCopies();
             cluster.kill(Trio.NODES.toArray(String[]::new));
             cluster.keep(!audit(client.acks(), auditedFrom, notes));
         }
@@ -99,14 +100,22 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
         throws RunException, InterruptedException
     {
         final LocalCluster cluster = trio.cluster();
-        trio.awaitCopies(trio.awaitOwner());
+        trio.awaitCopies();
         final String leader = Trio.NODES.get(awaitLeader(cluster, coordinators).id());
         TimeUnit.MILLISECONDS.sleep(isTimed() ? SETTLE_MS : 0);
 
         final boolean isOwner = 0 == index % 2;
-        final String owner = trio.awaitOwner();
-        final String victim = isOwner ? owner : cluster.markets(owner).get(0).standby();
-        client.acks().expectNewEpochs();
+        final List<NodeStatus.Market> live = trio.awaitLive();
+        final String victim = isOwner ? live.get(0).owner() : live.get(0).standby();
+        final List<Long> affected = live.stream().filter((each) -> victim.equals(each.owner()) || victim.equals(each.standby()))
+            .map(NodeStatus.Market::id).toList();
+        if (affected.size() < markets)
+        {
+            notes.found().warnings().add(name + ": kill " + (index + 1) + " affected only " + affected.size() +
+                " markets, because this machine is so busy that others had changed their replicas");
+        }
+
+        client.acks().expectNewEpochs(affected);
         final long killNs = cluster.kill(victim);
         client.await("a market has acknowledged nothing at W=2 since " + victim + " was killed", client.acks()::hasResumed);
         notes.figure(name + (isOwner ? FollowerGoals.OWNER_KILLED : FollowerGoals.STANDBY_KILLED), index / 2 + 1,

@@ -8,7 +8,6 @@ import io.belay.bench.load.LoadPlan;
 import io.belay.bench.process.ForwardingSystem;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LoadedSystem;
-import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.BenchFile.Figure;
 import io.belay.bench.result.FollowerGoals;
@@ -70,7 +69,7 @@ record RatePart(ClusterComparison comparison) implements Part<Trio>
         {
             final List<Measurement> measured = super.turn(plan, round);
             final long endNs = System.nanoTime();
-            trio.awaitCopies(LocalCluster.OWNER);
+            trio.awaitCopies();
             final long catchUpNs = System.nanoTime() - endNs;
             for (final Measurement each : measured.stream().filter((result) -> round > 0 && result.valid()).toList())
             {

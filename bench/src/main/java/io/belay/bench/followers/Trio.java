@@ -84,9 +84,9 @@ record Trio(ReplicaNetwork network, LocalCluster cluster, BelaySettings settings
         }
 
         cluster.start(NODES.toArray(String[]::new));
-        cluster.awaitLive(OWNER, 2, POLL_INTERVAL_MS, TIMEOUT_NS);
+        awaitLive();
         fill(cluster, markets.get(0));
-        awaitCopies(OWNER);
+        awaitCopies();
     }
 
     void fill(final LocalCluster target, final String market) throws RunException, InterruptedException
@@ -97,25 +97,39 @@ record Trio(ReplicaNetwork network, LocalCluster cluster, BelaySettings settings
         }
     }
 
-    /** Waits until one node owns all markets at W=2, and returns it. */
-    String awaitOwner() throws RunException, InterruptedException
+    /** Waits until every market is live at W=2, and returns their status at their owners. Overload can move some of them. */
+    List<NodeStatus.Market> awaitLive() throws RunException, InterruptedException
     {
-        final List<String> owners = new ArrayList<>();
-        cluster.await("no node owns all markets at W=2", POLL_INTERVAL_MS, TIMEOUT_NS,
-            () -> owners.addAll(NODES.stream().filter((node) -> cluster.isLive(node, 2)).toList()));
+        final List<NodeStatus.Market> live = new ArrayList<>();
+        final int count = cluster.config().properties().getProperty("belay.markets").split(",", -1).length;
+        cluster.await("a market is not live at W=2", pollIntervalMs(count), TIMEOUT_NS, () ->
+        {
+            live.clear();
+            NODES.stream().flatMap((node) -> cluster.markets(node).stream())
+                .filter((market) -> market.isOwner() && market.isWell() && 2 == market.w()).forEach(live::add);
 
-        return owners.get(0);
+            return count == live.size() && count == live.stream().map(NodeStatus.Market::id).distinct().count();
+        });
+
+        return live;
     }
 
-    /** Waits until every node has all entries that the owner has now. */
-    void awaitCopies(final String owner) throws RunException, InterruptedException
+    /** Waits until every node has all entries that the owners have now. */
+    void awaitCopies() throws RunException, InterruptedException
     {
         final Map<Long, Long> positions =
-            cluster.markets(owner).stream().collect(Collectors.toMap(NodeStatus.Market::id, NodeStatus.Market::durablePosition));
+            awaitLive().stream().collect(Collectors.toMap(NodeStatus.Market::id, NodeStatus.Market::durablePosition));
         for (final String node : NODES)
         {
-            cluster.await("node " + node + " has not caught up", POLL_INTERVAL_MS, TIMEOUT_NS, () -> positions.size() ==
+            cluster.await("node " + node + " has not caught up", pollIntervalMs(positions.size()), TIMEOUT_NS, () ->
+                positions.size() ==
                 cluster.markets(node).stream().filter((each) -> each.durablePosition() >= positions.get(each.id())).count());
         }
+    }
+
+    /** Reading the status of many markets takes CPU time from the nodes. */
+    private static long pollIntervalMs(final int marketCount)
+    {
+        return POLL_INTERVAL_MS + marketCount / 2;
     }
 }

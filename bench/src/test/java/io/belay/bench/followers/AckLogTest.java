@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.BitSet;
+import java.util.List;
 
 import io.belay.bench.audit.Frame;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class AckLogTest
         acks.onDurable(2, SECOND, 1, 100, 2, 20);
         assertTrue(acks.hasAllMarkets());
 
-        acks.expectNewEpochs();
+        acks.expectNewEpochs(List.of(FIRST, SECOND));
         acks.onDurable(3, FIRST, 2, 100, 2, 30);
         acks.onDurable(4, SECOND, 2, 300, 2, 40);
         acks.onDurable(5, FIRST, 3, 200, 1, 50);

@@ -37,13 +37,14 @@ final class ClusterFailover implements EgressListener, AutoCloseable
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLIENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long REJOIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final double NS_PER_MS = 1e6;
 
     private final BufferClaim claim = new BufferClaim();
     private final IdleStrategy idle = LoadIdleStrategies.of("adaptive");
     private final ChildProcess[] members = new ChildProcess[ClusterLayout.MEMBERS];
     private final ClusterResources site;
-    private final long intervalNs;
+    private long intervalNs;
     private AeronCluster client;
     private int starts;
     private long dueNs;
@@ -183,8 +184,7 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         sendUntil(() -> answeredTerm != oldTerm, "no response since the leader was killed");
         final long gapNs = betweenLeadersNs;
         sinceKillNs = newLeaderNs - killNs;
-        startMember(leader);
-        sendUntil(this::haveAllJoined, "member " + leader + " has not rejoined");
+        restart(leader);
 
         return gapNs;
     }
@@ -214,10 +214,19 @@ final class ClusterFailover implements EgressListener, AutoCloseable
         final long gapNs = longestGapNs;
 
         members[follower].kill();
-        startMember(follower);
-        sendUntil(this::haveAllJoined, "member " + follower + " has not rejoined");
+        restart(follower);
 
         return gapNs;
+    }
+
+    /** Limits the load meanwhile, because on a busy machine the member might never catch up. Nothing is measured then. */
+    private void restart(final int id)
+    {
+        final long measuredIntervalNs = intervalNs;
+        intervalNs = Math.max(intervalNs, REJOIN_INTERVAL_NS);
+        startMember(id);
+        sendUntil(this::haveAllJoined, "member " + id + " has not rejoined");
+        intervalNs = measuredIntervalNs;
     }
 
     private void sendFor(final long durationNs)
