@@ -33,6 +33,8 @@ import org.agrona.concurrent.NanoClock;
 public final class CoordinatorArbiter implements Arbiter, Agent
 {
     private static final long RETRY_NS = 25_000_000;
+    /** Spaces the retries of many markets, whose backlog in the coordinators' log would delay the very responses they await. */
+    private static final long RETRY_NS_PER_PENDING_REQUEST = 250_000;
     /** The limit of the back-off while another node holds the permit. Every request takes space in the coordinators' log. */
     private static final long RETRY_NS_MAX = 5_000_000_000L;
 
@@ -50,6 +52,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private final ReplicatedLog.CoordinatorResponseHandler onResponse = this::onResponse;
     private final FileReporter files;
     private boolean isRequestPending;
+    private int pendingCount;
 
     /**
      * Creates the arbiter of a node.
@@ -120,14 +123,18 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         final long nowNs = clock.nanoTime();
         work += files.send(log, nowNs);
         isRequestPending = !files.isIdle();
+        final long retryNsMin = pendingCount * RETRY_NS_PER_PENDING_REQUEST;
+        int count = 0;
         for (final Map.Entry<Long, PermitRequest> each : permitRequests.entrySet())
         {
             final PermitRequest permitRequest = each.getValue();
-            isRequestPending |= !permitRequest.isDone();
-            if (permitRequest.isDue(nowNs))
+            count += permitRequest.isDone() ? 0 : 1;
+            isRequestPending |= count > 0;
+            if (permitRequest.isDue(nowNs, retryNsMin))
             {
                 if (!send(each.getKey(), permitRequest))
                 {
+                    pendingCount = Math.max(pendingCount, count);
                     return work; // The log would not accept the remaining requests either.
                 }
 
@@ -135,6 +142,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
                 work++;
             }
         }
+
+        pendingCount = count;
 
         return work;
     }
@@ -249,9 +258,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             return Wish.TAKE == wish ? isGranted() : isAccepted && isReplicaSetRecorded && journalId != holderJournalId;
         }
 
-        synchronized boolean isDue(final long nowNs)
+        synchronized boolean isDue(final long nowNs, final long retryNsMin)
         {
-            return !isDone() && (!hasSent || nowNs - sentNs >= retryNs);
+            return !isDone() && (!hasSent || nowNs - sentNs >= Math.max(retryNs, retryNsMin));
         }
 
         synchronized void onSent(final long nowNs)

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 
 import io.belay.journal.EpochChain;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -302,5 +304,38 @@ class CoordinatorArbiterTest
         assertThrows(IllegalArgumentException.class,
             () -> state.restore(new UnsafeBuffer(command), 0, command.length));
         assertEquals(1, holder());
+    }
+
+    @Test
+    void shouldRetryTheRequestsOfManyMarketsLessOften()
+    {
+        final int marketCount = 1_000;
+        final MutableInteger sentCount = new MutableInteger();
+        final CoordinatorArbiter arbiter = new CoordinatorArbiter(1, new ReplicatedLog()
+        {
+            @Override
+            public boolean propose(final DirectBuffer buffer, final int offset, final int length)
+            {
+                return sentCount.incrementAndGet() > 0;
+            }
+
+            @Override
+            public int poll(final CoordinatorResponseHandler handler)
+            {
+                return 0;
+            }
+        }, () -> nowNs, Long::toString, (id) -> List.of());
+        for (int i = 1; i <= marketCount; i++)
+        {
+            arbiter.tryAcquirePermit(i, ALPHA, Chains.of(ALPHA, BETA, 5, 5));
+        }
+
+        for (int ms = 0; ms < 1_000; ms++)
+        {
+            nowNs += 1_000_000;
+            arbiter.doWork();
+        }
+
+        assertEquals(4 * marketCount, sentCount.get());
     }
 }
