@@ -192,21 +192,20 @@ final class ReaderRetentionAgent implements Agent
             }
         }
 
-        return Long.MAX_VALUE == from ? from : fileBefore(from);
+        return Long.MAX_VALUE == from ?
+            from : fileBefore(journal.cycles().stream().mapToLong(Cycle::firstSequence).toArray(), from);
     }
 
-    /** Retains one more file, because a killed reader resumes from its last saved position, which is slightly earlier. */
-    private long fileBefore(final long sequence)
+    /**
+     * Returns the start of the file before the one that has a sequence. That file is retained too, because a killed reader
+     * resumes from its last saved position, which is slightly earlier.
+     */
+    static long fileBefore(final long[] firstSequences, final long sequence)
     {
         long before = sequence;
-        for (final Cycle cycle : journal.cycles())
+        for (int i = 0; i < firstSequences.length && firstSequences[i] <= sequence; i++)
         {
-            if (cycle.firstSequence() >= sequence)
-            {
-                return before;
-            }
-
-            before = cycle.firstSequence();
+            before = firstSequences[Math.max(0, i - 1)];
         }
 
         return before;
