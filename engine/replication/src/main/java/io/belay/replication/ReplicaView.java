@@ -22,6 +22,12 @@ public final class ReplicaView
         this.market = market;
     }
 
+    /** See {@link OwnerLinks#rotationNs}. */
+    public static long rotationNs(final int marketCount, final long heartbeatIntervalNs)
+    {
+        return OwnerLinks.rotationNs(marketCount, heartbeatIntervalNs);
+    }
+
     public long marketId()
     {
         return market.marketId;

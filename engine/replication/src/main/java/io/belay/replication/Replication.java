@@ -239,7 +239,7 @@ public final class Replication
             return null;
         }
 
-        final long rotationNs = markets.size() / ReplicaView.HEARTBEAT_MARKETS_MAX * config.heartbeatIntervalNs();
+        final long rotationNs = ReplicaView.rotationNs(markets.size(), config.heartbeatIntervalNs());
         final FollowerTiming timing = new FollowerTiming(
             config.heartbeatIntervalNs(), 2 * config.replicaTimeoutNs() + rotationNs, config.retryIntervalNs());
         final FollowerClient client =

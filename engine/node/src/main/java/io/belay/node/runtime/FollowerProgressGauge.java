@@ -3,6 +3,7 @@ package io.belay.node.runtime;
 import io.belay.node.MarketFollower;
 import io.belay.node.MarketFollower.State;
 import io.belay.node.MarketTable;
+import io.belay.replication.internal.follower.CaughtUpTime;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.sbe.repair.FollowerState;
 
@@ -14,13 +15,8 @@ final class FollowerProgressGauge
     private static final long NOT_FED_NS = 3_000_000_000L;
 
     private final FollowerProgress progress;
+    private final CaughtUpTime caughtUp = new CaughtUpTime(0);
     private State state = State.WAITING;
-    private boolean hasCaughtUp;
-    /** A committed position, and the time at which it was first sampled. It advances whenever the journal has reached it. */
-    private long markPosition;
-    private long markNs;
-    /** The journal has every entry that was known to be committed at this time. */
-    private long caughtUpNs;
     private boolean isUnfedSpare;
     private long unfedSinceNs;
     private long position;
@@ -54,38 +50,35 @@ final class FollowerProgressGauge
         nowNs = sampleNs;
         unfedSinceNs = isUnfedSpare ? unfedSinceNs : nowNs;
         isUnfedSpare = isConfirmedSpare && !isConfirmed();
+        if (!isLagKnown())
+        {
+            caughtUp.reset(nowNs);
+        }
+
         state = FollowerReportGauges.stateOf(progress.state());
         if ((State.FOLLOWING == state || State.WAITING == state) && isOwnerSilent)
         {
             state = State.OWNER_SILENT;
         }
 
-        final boolean isMarkReached = position >= markPosition;
-        if (State.FOLLOWING != state)
+        if (State.FOLLOWING == state)
         {
-            hasCaughtUp = false;
-            markPosition = 0;
+            caughtUp.sample(position, progress.ownerCommittedPosition(), nowNs);
+            state = !caughtUp.isKnown() || caughtUp.ageNs(nowNs) > BEHIND_NS ? State.BEHIND : state;
         }
-        else if (isMarkReached)
-        {
-            // The age of a backlog that was there at the first response is unknown.
-            final boolean isCurrent = position >= progress.ownerCommittedPosition();
-            hasCaughtUp = isCurrent || markPosition > 0;
-            caughtUpNs = isCurrent || !hasCaughtUp ? nowNs : markNs;
-            markPosition = progress.ownerCommittedPosition();
-            markNs = nowNs;
-        }
+    }
 
-        state = State.FOLLOWING == state && (!hasCaughtUp || nowNs - caughtUpNs > BEHIND_NS) ? State.BEHIND : state;
+    private boolean isLagKnown()
+    {
+        return State.FOLLOWING == state || State.BEHIND == state;
     }
 
     void write(final MarketTable.Row row, final int nodeId, final long txid)
     {
-        final boolean isLagKnown = State.FOLLOWING == state || State.BEHIND == state;
         final long lag = Math.max(0, progress.ownerCommittedPosition() - position);
         row.addFollower(nodeId, state, txid,
-            isLagKnown ? lag : MarketFollower.UNKNOWN,
-            isLagKnown ? nowNs - caughtUpNs : MarketFollower.UNKNOWN,
+            isLagKnown() ? lag : MarketFollower.UNKNOWN,
+            isLagKnown() ? caughtUp.ageNs(nowNs) : MarketFollower.UNKNOWN,
             0 == progress.ownerCommittedPosition() ? MarketFollower.UNKNOWN : Math.max(0, nowNs - progress.responseNs()));
     }
 }

@@ -1,22 +1,18 @@
 package io.belay.node.runtime;
 
+import io.belay.replication.internal.follower.CaughtUpTime;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.sbe.repair.FollowerState;
 
 /**
- * Decides whether a follower's copy of a market is too old for readers that could use another node. A busy follower always lacks
- * the newest entries, so it is stale only if it lacks some that were committed longer ago than a limit. Not thread-safe.
+ * Decides whether a follower's copy of a market is too old for readers that could use another node. Unlike
+ * {@link FollowerProgressGauge}, it runs on the owner agent's thread, so it also notices a stalled journal. Not thread-safe.
  */
 final class FollowerStaleness
 {
     private final FollowerProgress progress;
     private final long lagNsMax;
-    /** The committed position in an earlier response of the owner, and the time of that response. */
-    private long markPosition;
-    private long markNs;
-    private boolean hasMark;
-    private boolean hasCaughtUp;
-    private long caughtUpNs;
+    private final CaughtUpTime caughtUp = new CaughtUpTime(0);
 
     FollowerStaleness(final FollowerProgress progress, final long lagNsMax)
     {
@@ -29,21 +25,14 @@ final class FollowerStaleness
     {
         if (FollowerState.FOLLOWING != progress.state())
         {
-            hasMark = false;
-            hasCaughtUp = false;
+            caughtUp.reset(nowNs);
 
             return true;
         }
 
-        if (!hasMark || durablePosition >= markPosition)
-        {
-            hasCaughtUp = hasMark;
-            caughtUpNs = markNs;
-            hasMark = true;
-            markNs = progress.responseNs();
-            markPosition = progress.ownerCommittedPosition();
-        }
+        final long responseNs = progress.responseNs();
+        caughtUp.sample(durablePosition, progress.ownerCommittedPosition(), responseNs);
 
-        return !hasCaughtUp || nowNs - caughtUpNs > lagNsMax;
+        return !caughtUp.isKnown() || caughtUp.ageNs(nowNs) > lagNsMax;
     }
 }

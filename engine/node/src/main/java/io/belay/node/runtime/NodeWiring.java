@@ -558,7 +558,7 @@ public final class NodeWiring implements AutoCloseable
     private Runnable stalenessPublisher(final int row, final MarketGauges gauge, final Replication.Views views)
     {
         final FollowerProgress progress = views.replica().followerProgress();
-        final long rotationNs = config.markets().size() / ReplicaView.HEARTBEAT_MARKETS_MAX * config.heartbeatIntervalNs();
+        final long rotationNs = ReplicaView.rotationNs(config.markets().size(), config.heartbeatIntervalNs());
         final FollowerStaleness follower = new FollowerStaleness(progress, config.replicaTimeoutNs() + 2 * rotationNs);
 
         return live.stalenessPublisher(row,

@@ -59,6 +59,13 @@ class FollowerProgressGaugeTest
     }
 
     @Test
+    void shouldFollowOnceItIsCurrentWithAShorterLog()
+    {
+        assertEquals("BEHIND 1000 0", afterResponse(0, 1_000, 0));
+        assertEquals("FOLLOWING 0 0", afterResponse(5_000, 900, 900));
+    }
+
+    @Test
     void shouldNotAgeWhileTheMarketIsIdle()
     {
         afterResponse(0, 5, 5);

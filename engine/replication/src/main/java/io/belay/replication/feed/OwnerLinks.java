@@ -25,6 +25,12 @@ public final class OwnerLinks
         startNs = node.nanoTime();
     }
 
+    /** Returns how much longer than one interval it takes for the heartbeats to cover all markets. */
+    public static long rotationNs(final int marketCount, final long heartbeatIntervalNs)
+    {
+        return marketCount / HEARTBEAT_MARKETS_MAX * heartbeatIntervalNs;
+    }
+
     public void add(final OwnerLink link)
     {
         links.add(link);

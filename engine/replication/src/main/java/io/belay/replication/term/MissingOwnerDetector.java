@@ -90,7 +90,7 @@ final class MissingOwnerDetector
     private long timeoutNs()
     {
         return 2 * node.config().replicaTimeoutNs() +
-            node.marketCount / OwnerLinks.HEARTBEAT_MARKETS_MAX * node.config().heartbeatIntervalNs();
+            OwnerLinks.rotationNs(node.marketCount, node.config().heartbeatIntervalNs());
     }
 
     /**

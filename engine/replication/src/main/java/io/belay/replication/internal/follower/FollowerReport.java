@@ -17,13 +17,10 @@ public final class FollowerReport
 
     private final int nodeId;
     private final long timeoutNs;
-    /** The committed position at an earlier report, and the time of that report. */
-    private long markPosition;
-    private long markNs;
+    private final CaughtUpTime caughtUp;
     private volatile long position;
     private volatile long txid;
     private volatile long reportedNs;
-    private volatile long caughtUpNs;
     private volatile FollowerState state;
     private volatile Gap gap;
     private volatile SnapshotHead deletedEntriesSummary;
@@ -38,8 +35,7 @@ public final class FollowerReport
         this.nodeId = nodeId;
         timeoutNs = timing.timeoutNs();
         reportedNs = nowNs;
-        caughtUpNs = nowNs;
-        markNs = nowNs;
+        caughtUp = new CaughtUpTime(nowNs);
     }
 
     /** @param committedPosition the position up to which this node has committed the market, or 0 if it is not the live owner. */
@@ -50,11 +46,9 @@ public final class FollowerReport
         final long committedPosition,
         final long nowNs)
     {
-        if (durablePosition >= markPosition && committedPosition > 0)
+        if (committedPosition > 0)
         {
-            caughtUpNs = durablePosition >= committedPosition ? nowNs : markNs;
-            markPosition = committedPosition;
-            markNs = nowNs;
+            caughtUp.sample(durablePosition, committedPosition, nowNs);
         }
 
         position = durablePosition;
@@ -120,7 +114,7 @@ public final class FollowerReport
      */
     public long lagNs(final long committedPosition, final long nowNs)
     {
-        return hasReported() && position >= committedPosition ? 0 : nowNs - caughtUpNs;
+        return hasReported() && position >= committedPosition ? 0 : caughtUp.ageNs(nowNs);
     }
 
     /** Returns whether the node could become the standby, as far as its report shows. */
@@ -134,7 +128,7 @@ public final class FollowerReport
     /** Returns whether the node follows this owner so closely that it could become the standby without a noticeable pause. */
     public boolean isCaughtUp(final long nowNs)
     {
-        return FollowerState.FOLLOWING == state(nowNs) && nowNs - caughtUpNs <= timeoutNs / CAUGHT_UP_TIMEOUT_DIVISOR;
+        return FollowerState.FOLLOWING == state(nowNs) && caughtUp.ageNs(nowNs) <= timeoutNs / CAUGHT_UP_TIMEOUT_DIVISOR;
     }
 
     /** Asks the owner agent for a summary of deleted entries. */
