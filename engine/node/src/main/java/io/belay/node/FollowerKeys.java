@@ -19,7 +19,7 @@ final class FollowerKeys
 
     /**
      * Returns the ids of the owner, the standby and the followers, or an empty list if there are no followers. The list may name
-     * the owner and the standby too, so that one list of all nodes serves markets with different placements.
+     * the owner and the standby too, so a single list of all nodes serves markets with different placements.
      */
     static List<Integer> members(
         final Settings settings,

@@ -25,8 +25,10 @@ final class PrimaryDuties
     private static final int HEARTBEATS_PER_TAKEOVER = 4;
     /** A frame that has not been applied after this time is appended again. Duplicates do no harm. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** A tick reports the stored outputs early if there are this many, or if the queue is this long, so that it stays short. */
-    /** A site promotion discards the unconfirmed outputs, which the deduplication table can undo only for a few thousand. */
+    /**
+     * A tick reports the stored outputs early if there are this many, or if the queue is this long, so that it stays short. A
+     * site promotion discards the unconfirmed outputs, which the deduplication table can undo only for a few thousand.
+     */
     private static final int OUTPUTS_PER_TICK = 1 << 10;
     private static final int OUTPUT_BYTES_PER_TICK = 4 << 20;
     /** The interval between ticks while only they advance the time: at first, and if that lasts. */

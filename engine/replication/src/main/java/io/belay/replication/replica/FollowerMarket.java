@@ -249,7 +249,7 @@ final class FollowerMarket implements FollowerSubscription
 
     /**
      * A deposed owner may still respond. Its entries are committed too, but it must end neither the session of its successor nor
-     * a term of this node. A session whose owner has given up is recognised by its silence.
+     * a term of this node. A session that its owner has abandoned is recognised by its silence.
      */
     private boolean mayFollow(final int ownerNodeId, final long epoch, final long nowNs)
     {

@@ -154,7 +154,7 @@ final class FirstTermCheck
 
     /**
      * A follower proves that the market exists, and how far it has come, but may lack acknowledged entries. The log is therefore
-     * neither started anew nor restored from the follower, or from a replica that is behind it.
+     * neither started again nor restored from the follower, or from a replica that is behind it.
      */
     private boolean awaitsReplica()
     {
