@@ -72,6 +72,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     /** Whether the last session used an ephemeral port. */
     private boolean isAnyPort;
     private boolean repeatsConnects;
+    private int repeatCount;
     private long connectNs;
     private boolean isIdle;
     private long neededNs = clock.nanoTime();
@@ -158,6 +159,9 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     /**
      * Makes this client repeat a connection request every 100 ms for as long as an election takes, without waiting for the
      * earlier ones to time out. A request that arrives during an election is never answered. Call it before the first poll.
+     * <p>
+     * A surplus request that the leader has accepted leaves a session there until that times out. The periodic check of an idle
+     * client therefore does not repeat.
      */
     public void repeatConnects()
     {
@@ -297,7 +301,8 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
                     (waitedNs) -> waitedNs < RETRY_NS);
         }
 
-        final List<GroupMembers.Member> contacted = membersToContact();
+        final List<GroupMembers.Member> contacted = membersToContact(attemptCount);
+        repeatCount = 0;
         final boolean triesAnyPort = isAnyPort || attemptCount > members.all().size();
         attemptCount++;
         final List<String> endpoints = endpoints(contacted);
@@ -341,10 +346,10 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
      * coordinator that is partitioned from the others accepts it and never does. After an attempt with all coordinators, each is
      * therefore omitted in turn.
      */
-    private List<GroupMembers.Member> membersToContact()
+    private List<GroupMembers.Member> membersToContact(final int attempt)
     {
         final List<GroupMembers.Member> membersToContact = new ArrayList<>(members.all());
-        final int omitted = attemptCount % (membersToContact.size() + 1) - 1;
+        final int omitted = attempt % (membersToContact.size() + 1) - 1;
         if (omitted >= 0 && membersToContact.size() > 1)
         {
             membersToContact.remove(omitted);
@@ -400,9 +405,10 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 
     private int pollConnects(final long nowNs)
     {
-        if (repeatsConnects && nowNs - connectNs > RETRY_NS && nowNs - reachedNs < ELECTION_NS)
+        if (repeatsConnects && nowNs - connectNs > RETRY_NS && nowNs - reachedNs < ELECTION_NS &&
+            nowNs - neededNs < IDLE_AFTER_NS)
         {
-            connects.add(connect(endpoints(members.all()), configuredResponseEndpoint));
+            connects.add(connect(endpoints(membersToContact(attemptCount + repeatCount++)), configuredResponseEndpoint));
         }
 
         int work = 0;

@@ -130,6 +130,23 @@ class CoordinatorLogTest
         }
     }
 
+    /** The concurrent requests share the port and the stream of their responses. */
+    @Test
+    void shouldObtainAPermitWithRepeatedRequestsAfterTheLeaderHasStopped()
+    {
+        group = new Group(3, directory).startAll();
+        final CoordinatorLog first = group.log();
+        Group.releaseForBoth(Group.arbiter(1, first));
+        group.stop(group.leader(first));
+        first.close();
+        try (CoordinatorLog log =
+            new CoordinatorLog(group.members(), group.aeronDirectory(), ":" + UdpPorts.free(), CoordinatorLog.Listener.NONE))
+        {
+            log.repeatConnects();
+            Group.acquirePermit(Group.arbiter(2, log), Group.BETA);
+        }
+    }
+
     /**
      * A log whose attempts time out tries an ephemeral port too, as happens on a busy machine. So the test cannot forbid other
      * sockets; it shows that a coordinator needs none of them.
