@@ -32,7 +32,6 @@ final class FollowerLog
     /** The local log is known to equal the owner's committed log up to this position. */
     private long verifiedPosition;
     private long divergedTxid;
-    private boolean isLossAccepted;
 
     enum Result
     {
@@ -68,11 +67,6 @@ final class FollowerLog
     boolean hasFailed()
     {
         return sink.isFailed();
-    }
-
-    void acceptLoss(final boolean isAccepted)
-    {
-        isLossAccepted = isAccepted;
     }
 
     /** Describes the entries that made the log diverge. */
@@ -193,6 +187,7 @@ final class FollowerLog
     {
         final boolean mayLoseFrames = commonTxid < history.lastTxid() && precedesForcedPromotion();
         final boolean needsOperator = mayLoseFrames || !market.maySupersedeAfter(commonPosition, commonTxid);
+        final boolean isLossAccepted = market.sharedState.followerProgress().isLossAccepted();
         divergedTxid = commonTxid + 1;
         if (history.chain().isTrimmedAt(commonPosition) || (needsOperator && !isLossAccepted))
         {
@@ -206,7 +201,6 @@ final class FollowerLog
             market.truncateCommittedTo(commonTxid);
         }
 
-        isLossAccepted = false;
         verifiedPosition = commonPosition;
         unsynced.add(market);
 
@@ -234,7 +228,6 @@ final class FollowerLog
     private void onVerified(final long position, final long txid)
     {
         verifiedPosition = position;
-        isLossAccepted &= position < history.lastPosition(); // It must not apply to a later conflict.
         market.confirmCommitted(txid);
         unsynced.add(market);
     }

@@ -3,7 +3,6 @@ package io.belay.replication.replica;
 import io.belay.journal.CommonPoint;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
-import io.belay.replication.MarketDefinition;
 import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.internal.follower.FollowerSubscription;
@@ -47,8 +46,6 @@ final class FollowerMarket implements FollowerSubscription
     private long epochMax = ANY_EPOCH;
     /** The owner's epoch when the log was found to have diverged. */
     private long divergedEpoch;
-    /** The owner in whose session this node may discard committed entries. */
-    private int lossAcceptedOwnerId = MarketDefinition.NOBODY;
     private long retryNs;
     private long heartbeatCount;
     private long heartbeatNs;
@@ -76,7 +73,6 @@ final class FollowerMarket implements FollowerSubscription
 
     void onSessionOpened()
     {
-        log.acceptLoss(false);
         progress.onSessionOpened();
         resubscribe();
     }
@@ -90,12 +86,11 @@ final class FollowerMarket implements FollowerSubscription
         progress.onDiverged(log.describeEntriesAfter(commonTxid));
         progress.setDivergedAsStandby(true);
 
-        return market.ownerNodeId == lossAcceptedOwnerId;
+        return progress.isLossAccepted();
     }
 
     void onLogMatched()
     {
-        lossAcceptedOwnerId = MarketDefinition.NOBODY;
         progress.setDivergedAsStandby(false);
     }
 
@@ -171,26 +166,19 @@ final class FollowerMarket implements FollowerSubscription
         }
 
         final FollowerProgress.LogEnd end = progress.takeTruncation();
-        if (null != end && ReplicaState.IDLE == market.state() && NO_SOURCE == source)
+        if (null != end && ReplicaState.IDLE == market.state()) // The subscription outlasts the owner's link for a while.
         {
             log.truncate(end.position(), end.txid());
             resubscribe();
         }
 
         final FollowerState state = progress.state();
-        final boolean isLossAccepted = progress.takeLossAcceptance();
-        if (isLossAccepted && progress.isDivergedAsStandby())
-        {
-            lossAcceptedOwnerId = market.ownerNodeId;
-        }
-
         if (log.hasFailed() || !hasRoom.getAsBoolean())
         {
             fail(nowNs);
         }
-        else if (FollowerState.DIVERGED == state && isLossAccepted)
+        else if (FollowerState.DIVERGED == state && progress.isLossAccepted())
         {
-            log.acceptLoss(true);
             resubscribe();
         }
         else if (FollowerState.FAILED == state ? nowNs - retryNs >= 0 :

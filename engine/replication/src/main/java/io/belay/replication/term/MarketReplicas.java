@@ -62,6 +62,7 @@ final class MarketReplicas
     /** Stops replicating, because this node has stepped down. */
     void end()
     {
+        lossAcceptedNodeId = MarketDefinition.NOBODY; // The consent must not apply when this node owns the market again.
         local.close(Long.MAX_VALUE);
         replicateTo(MarketDefinition.NOBODY);
     }

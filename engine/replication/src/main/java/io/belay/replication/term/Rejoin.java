@@ -56,6 +56,7 @@ final class Rejoin implements SiteChange
             return false;
         }
 
+        markets.forEach((market) -> market.sharedState().followerProgress().endLossAcceptance());
         complete(pending);
 
         return true;

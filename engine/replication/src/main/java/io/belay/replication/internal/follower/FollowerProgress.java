@@ -3,16 +3,15 @@ package io.belay.replication.internal.follower;
 import io.belay.journal.SnapshotHead;
 import io.belay.sbe.repair.FollowerState;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** This node's progress as a follower of one market. The journal agent updates it, and any thread may read it. */
 public final class FollowerProgress
 {
-    private final AtomicBoolean isLossAccepted = new AtomicBoolean();
     private final AtomicReference<SnapshotHead> divergedSnapshot = new AtomicReference<>();
     private final AtomicReference<LogEnd> truncation = new AtomicReference<>();
     private volatile String divergedEntries = "";
+    private volatile boolean isLossAccepted;
     private volatile boolean isDivergedAsStandby;
     private volatile FollowerState state = FollowerState.WAITING;
     private volatile String problem = "";
@@ -50,16 +49,21 @@ public final class FollowerProgress
         return responseNs;
     }
 
-    /** Lets a node that {@link #isDiverged} discard the entries that its owner lacks. Has no effect otherwise. */
+    /** Lets a node that {@link #isDiverged} discard the entries that its owner lacks, until {@link #endLossAcceptance}. */
     public void acceptLoss()
     {
-        isLossAccepted.set(true);
+        isLossAccepted = true;
     }
 
-    /** Returns whether {@link #acceptLoss} was called since the last call of this method. */
-    public boolean takeLossAcceptance()
+    /** Called when the operator's command ends, whose consent must not apply to a later conflict. */
+    public void endLossAcceptance()
     {
-        return isLossAccepted.get() && isLossAccepted.getAndSet(false);
+        isLossAccepted = false;
+    }
+
+    public boolean isLossAccepted()
+    {
+        return isLossAccepted;
     }
 
     /** Records that the snapshot agent has rejected a snapshot because its history differs from the local log. */
