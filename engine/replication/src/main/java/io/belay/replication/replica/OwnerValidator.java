@@ -105,9 +105,12 @@ final class OwnerValidator
             return null;
         }
 
-        market.sharedStateWriter.setSuccessor(CommonPoint.successor(chain, ownerChain));
+        final long successor = CommonPoint.successor(chain, ownerChain);
+        market.sharedStateWriter.setSuccessor(successor);
+        final boolean isLossAccepted = Epoch.NONE != successor && null != market.follower && market.follower.acceptsLossAsStandby(
+            CommonPoint.firstTxidAfter(chain, market.history.lastTxid(), ownerChain, market.history.lastTxid()) - 1);
 
-        return StateReason.DIVERGED;
+        return isLossAccepted ? null : StateReason.DIVERGED;
     }
 
     private static boolean isCreatorOf(final int nodeId, final long epoch)

@@ -146,8 +146,8 @@ final class ForcedEpochHandler
         final long lastTxid = sharedState.durableTxid();
         return fenced + ". This node keeps " + (firstTxid > lastTxid ? "epochs without frames" :
             "txids " + firstTxid + " to " + lastTxid) + ", which that log lacks. Export any frames that you need. " +
+            (market.definition.memberNodeIds().contains(node.id()) ? "Then 'belay rejoin --accept-loss' on this node" :
             "Then 'belay assign --node " + nodes.name(ownerNodeId) + " --market " + market.name() + " --standby " +
-            nodes.name(node.id()) + " --accept-loss' discards them" + (market.definition.memberNodeIds().contains(node.id()) ?
-            ". If the market already has a standby, use 'belay rejoin --accept-loss' on this node instead" : "");
+            nodes.name(node.id()) + " --accept-loss'") + " discards them";
     }
 }

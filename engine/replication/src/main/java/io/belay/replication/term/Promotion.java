@@ -178,7 +178,8 @@ final class Promotion implements OwnerChange
         }
 
         surveySummary = null == survey ? "" : "; before the promotion: " + survey + "; a node that returns with additional " +
-            "entries rejoins once 'belay assign --accept-loss' has discarded them";
+            "entries rejoins once 'belay " + (market.definition.hasFollowers() ? "rejoin" : "assign") +
+            " --accept-loss' has discarded them";
         claim(market.rules.onPromoted(null != survey, ownerNodeId, isOwnershipDenied));
 
         return 1;
