@@ -32,7 +32,7 @@ final class DiscardedEntries implements EntryHandler
     {
     }
 
-    /** Searches the journal between two sequences. The range is empty unless a loss was accepted. */
+    /** Searches the journal between two sequences. The range is empty unless a loss may have been accepted. */
     DiscardedEntries(final JournalFiles files, final LongHashSet marketIds, final long fromSequence, final long toSequence)
     {
         if (fromSequence > toSequence)

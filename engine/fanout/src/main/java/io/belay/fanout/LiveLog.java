@@ -219,7 +219,7 @@ final class LiveLog
         return buffer.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
     }
 
-    /** Publishes the last sequence in the journal. Called on the journal's thread. */
+    /** Publishes a sequence after which no entry supersedes committed frames. */
     void discardBound(final long sequence)
     {
         buffer.putLongRelease(DISCARD_OFFSET, sequence);
@@ -230,6 +230,7 @@ final class LiveLog
         return buffer.getLongVolatile(DISCARD_OFFSET);
     }
 
+    /** Publishes the last sequence in the journal. Called on the journal's thread. */
     void appended(final long sequence)
     {
         buffer.putLongRelease(APPENDED_OFFSET, sequence);

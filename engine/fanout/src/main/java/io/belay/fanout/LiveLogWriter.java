@@ -185,10 +185,14 @@ public final class LiveLogWriter implements EntryHandler
         log.announceRepairs();
     }
 
-    /** Tells readers whether an operator may have discarded committed entries of the journal. Call this before {@link #open}. */
-    public void announceDiscards(final Markets markets, final long appendedSequence)
+    /**
+     * Tells readers whether an operator may have discarded committed entries of the journal. Call this before {@link #open}.
+     *
+     * @param hasSites whether the cluster has sites. An interrupted site promotion discards entries without a forced epoch.
+     */
+    public void announceDiscards(final Markets markets, final long appendedSequence, final boolean hasSites)
     {
-        if (markets.all().stream().anyMatch((history) -> EpochAllocator.isForced(history.highestEpoch())))
+        if (hasSites || markets.all().stream().anyMatch((history) -> EpochAllocator.isForced(history.highestEpoch())))
         {
             log.discardBound(appendedSequence);
         }

@@ -92,7 +92,8 @@ public final class SitePromoteCommand implements Callable<Integer>
                 return check.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
             }
 
-            final ConsistentPoint point = findPoint(settings, config, lost);
+            final LocalLogs logs = new LocalLogs(config.directory());
+            final ConsistentPoint point = findPoint(settings, config, logs, lost);
             if (!isLossAccepted)
             {
                 options.printResult("check the site promotion", check);
@@ -101,11 +102,19 @@ public final class SitePromoteCommand implements Callable<Integer>
                 return ExitCodes.NEGATIVE;
             }
 
-            return promote(client, point, timeoutNs);
+            if (!truncate(client, point, timeoutNs) || !endsAt(point, logs, new LocalLogs(config.directory()), lost))
+            {
+                return ExitCodes.NEGATIVE;
+            }
+
+            final Change change = client.operator().promoteSite(true, timeoutNs);
+            options.printResult("promote the site", change);
+
+            return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
         catch (final IOException | CorruptJournalException | EntryRetiredException ex)
         {
-            note("belay: nothing was changed, because the logs in " + config.directory() + " cannot be read: " + ex);
+            note("belay: no market was promoted, because the logs in " + config.directory() + " cannot be read: " + ex);
             return ExitCodes.PRECONDITION;
         }
     }
@@ -121,7 +130,8 @@ public final class SitePromoteCommand implements Callable<Integer>
         return config.nodes().containsKey(node) && config.nodes().get(node).site().equals(config.self().site());
     }
 
-    private ConsistentPoint findPoint(final Settings settings, final NodeConfig config, final List<NodeStatus.Market> lost)
+    private ConsistentPoint findPoint(
+        final Settings settings, final NodeConfig config, final LocalLogs logs, final List<NodeStatus.Market> lost)
         throws IOException
     {
         final Map<String, String> machines = new TreeMap<>(config.stateMachines());
@@ -131,7 +141,6 @@ public final class SitePromoteCommand implements Callable<Integer>
         machines.values().removeIf(String::isEmpty);
 
         // A standby at this site has every acknowledged frame, and must keep them.
-        final LocalLogs logs = new LocalLogs(config.directory());
         final ConsistentPoint point = new ConsistentPoint(logs,
             lost.stream().filter((market) -> !isLocal(config, market.standby())).map(NodeStatus.Market::name).toList());
         point.alignStores(new FilesSettings(settings).shardedStores());
@@ -163,7 +172,7 @@ public final class SitePromoteCommand implements Callable<Integer>
     }
 
     /** All logs are truncated before any market is promoted, so that a repeated command finds the same point. */
-    private int promote(final BelayClient client, final ConsistentPoint point, final long timeoutNs)
+    private boolean truncate(final BelayClient client, final ConsistentPoint point, final long timeoutNs)
     {
         for (final Map.Entry<String, ConsistentPoint.End> each : point.ends().entrySet())
         {
@@ -172,14 +181,30 @@ public final class SitePromoteCommand implements Callable<Integer>
             if (!change.isDone())
             {
                 options.printResult("truncate " + each.getKey(), change);
-                return ExitCodes.NEGATIVE;
+                return false;
             }
         }
 
-        final Change change = client.operator().promoteSite(true, timeoutNs);
-        options.printResult("promote the site", change);
+        return true;
+    }
 
-        return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
+    /** An owner that was reachable for a moment since the logs were read has moved some of them beyond the point. */
+    private boolean endsAt(
+        final ConsistentPoint point, final LocalLogs before, final LocalLogs now, final List<NodeStatus.Market> lost)
+    {
+        for (final NodeStatus.Market market : lost)
+        {
+            final ConsistentPoint.End end = point.ends().get(market.name());
+            if (now.history(market.name()).lastPosition() !=
+                (null == end ? before.history(market.name()).lastPosition() : end.position()))
+            {
+                note("belay: no market was promoted, because " + market.name() + " has received entries meanwhile. Make sure " +
+                    "that the other site is down, and repeat the command.");
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private void note(final String text)

@@ -313,7 +313,8 @@ public final class NodeWiring implements AutoCloseable
         });
         wireStoredBatches(gauges);
         wireScrubber(gauges, eventLog);
-        live.announceDiscards(journal.markets(), journal.appendedSequence());
+        live.announceDiscards(journal.markets(), journal.appendedSequence(),
+            config.nodes().values().stream().anyMatch((node) -> !node.site().equals(config.self().site())));
         live.open(journal.appendedSequence());
         final ColdTierFileCache coldTier = new ColdTierFileCache(() -> ColdTierFile.read(config.directory()), nanoClock);
         closeables.push(coldTier);

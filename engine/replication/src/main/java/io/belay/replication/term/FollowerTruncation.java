@@ -1,5 +1,6 @@
 package io.belay.replication.term;
 
+import io.belay.journal.EpochChain;
 import io.belay.replication.internal.follower.FollowerProgress.LogEnd;
 import io.belay.replication.log.OperatorCommand;
 import io.belay.replication.log.OwnerNode;
@@ -10,6 +11,7 @@ final class FollowerTruncation implements SiteChange
     private static final long TIMEOUT_NS = 5_000_000_000L;
 
     private final OwnerMarket market;
+    private final int nodeId;
     private final CommandReply reply;
     private final long deadlineNs;
     /** Null if the request is malformed. */
@@ -20,6 +22,7 @@ final class FollowerTruncation implements SiteChange
     {
         this.market = market;
         this.reply = reply;
+        nodeId = node.id();
         deadlineNs = node.nanoTime() + TIMEOUT_NS;
         final String[] numbers = request.nodeName().split(":", -1);
         end = null != market && request.isLossAccepted() && request.nodeName().matches("\\d{1,18}:\\d{1,18}") ?
@@ -58,9 +61,15 @@ final class FollowerTruncation implements SiteChange
         {
             reply.refused(market, "a truncation needs a market, a position and a txid");
         }
-        else if (market.isOwner() || !market.hasFollowerCopy() || market.selector.isAvailable(market.lastKnownOwnerNodeId()))
+        else if (market.isOwner() || market.selector.isAvailable(market.lastKnownOwnerNodeId()))
         {
             reply.refused(market, "only a follower whose owner does not respond may truncate its log");
+        }
+        else if (isReplicaFrom(end.position()))
+        {
+            reply.refused(market, "this node was the owner or the standby at txid " + end.txid() + " or later. Take " +
+                "the market over whole with 'belay promote --market " + market.name() + " --accept-loss', and then repeat " +
+                "the command");
         }
         else
         {
@@ -69,5 +78,27 @@ final class FollowerTruncation implements SiteChange
         }
 
         return !isRequested;
+    }
+
+    /**
+     * Returns whether the log ends, or would end, in an epoch that names this node. After a restart, it could use that epoch's
+     * degraded-mode permit, and take over without the frames that it has discarded.
+     */
+    private boolean isReplicaFrom(final long position)
+    {
+        final EpochChain chain = market.sharedState().chain();
+        final int newest = chain.newestEstablished();
+        int last = newest;
+        while (last > 0 && (chain.position(last) > position || !chain.isEstablished(last)))
+        {
+            last--;
+        }
+
+        return newest >= 0 && (isReplica(chain, newest) || isReplica(chain, last));
+    }
+
+    private boolean isReplica(final EpochChain chain, final int index)
+    {
+        return nodeId == chain.ownerNodeId(index) || (2 == chain.w(index) && nodeId == chain.standbyNodeId(index));
     }
 }

@@ -46,7 +46,7 @@ final class SiteCommands
     {
         final List<OwnerMarket> members = (null == market ? markets : List.of(market)).stream()
             .filter((each) -> each.definition.memberNodeIds().contains(node.id())).toList();
-        final boolean isForSite = Command.REJOIN != request.type() && Command.TRUNCATE != request.type();
+        final boolean isForSite = Command.REJOIN != request.type();
         if (members.isEmpty())
         {
             reply.refused(market, "this node is not a member of a market with followers; see belay.market.followers" +

@@ -30,6 +30,7 @@ final class SitePromotion implements SiteChange
     private final List<OwnerMarket> joining = new ArrayList<>();
     /** Whether this node already owns markets, as it does after an interrupted promotion. */
     private final boolean hasBegun;
+    private final long positionsAtStart;
     private String remarks = "";
     private boolean isClaimed;
     private long deadlineNs;
@@ -48,6 +49,12 @@ final class SitePromotion implements SiteChange
         hasBegun = markets.stream().anyMatch(OwnerMarket::isOwnerByEpoch);
         markets.stream().filter((market) -> !nodes.isAtLocalSite(market.lastKnownOwnerNodeId()))
             .forEach((market) -> surveys.put(market, new ReplicaStatusSurvey(market, node, nodes)));
+        positionsAtStart = positions();
+    }
+
+    private long positions()
+    {
+        return surveys.keySet().stream().mapToLong((market) -> market.sharedState().durablePosition()).sum();
     }
 
     @Override
@@ -109,7 +116,16 @@ final class SitePromotion implements SiteChange
 
             if (market.sharedState().followerProgress().isDiverged())
             {
-                return "the log of market " + market.name() + " has diverged from that of its last owner: promote another node";
+                return "the log of market " + market.name() + " has diverged from that of its last owner: promote another " +
+                    "node or, to continue from this log, run 'belay promote --market " + market.name() + " --accept-loss'";
+            }
+
+            final int replicaNodeId = surveys.get(market).replicaThatCanContinue();
+            if (MarketDefinition.NOBODY != replicaNodeId)
+            {
+                return nodes.describe(replicaNodeId) + " responds, and has every acknowledged append of market " + market.name() +
+                    " as its standby. Run the command there, or first 'belay promote --node " + nodes.name(replicaNodeId) +
+                    " --market " + market.name() + "'";
             }
 
             if (market.isOwner() || market.ownerChangeRunner.isBusy())
@@ -122,19 +138,25 @@ final class SitePromotion implements SiteChange
         {
             if (!hasBegun && nodes.isAtLocalSite(nodeId) && !aheadAt(nodeId).isEmpty() && surveys.keySet().stream().noneMatch(
                 (market) -> null == surveys.get(market).statusOf(nodeId) ||
-                localStatus(market).isAheadOf(surveys.get(market).statusOf(nodeId))))
+                hasMoreFrames(localStatus(market), surveys.get(market).statusOf(nodeId))))
             {
                 return nodes.describe(nodeId) + " is the most advanced follower, so run the command there: " +
                     SiteCommands.list(aheadAt(nodeId));
             }
         }
 
-        return null;
+        return positions() == positionsAtStart ? null : "this node still receives entries, so the other site is running";
     }
 
     private PeerReplicaStatus localStatus(final OwnerMarket market)
     {
         return PeerReplicaStatus.of(node.id(), market.sharedState());
+    }
+
+    /** A lead in control entries is no reason to prefer a node, least of all to one that has more frames of another market. */
+    private static boolean hasMoreFrames(final PeerReplicaStatus status, final PeerReplicaStatus other)
+    {
+        return status.isAheadOf(other) && status.txid() != other.txid();
     }
 
     /** Describes the markets of which another node has more than this one. */
@@ -143,7 +165,7 @@ final class SitePromotion implements SiteChange
         final List<String> ahead = new ArrayList<>();
         surveys.forEach((market, survey) ->
         {
-            if (null != survey.statusOf(nodeId) && survey.statusOf(nodeId).isAheadOf(localStatus(market)))
+            if (null != survey.statusOf(nodeId) && hasMoreFrames(survey.statusOf(nodeId), localStatus(market)))
             {
                 ahead.add(market.name() + " has txid " + survey.statusOf(nodeId).txid() + " there, and " +
                     localStatus(market).txid() + " here");

@@ -43,7 +43,7 @@ final class SiteSwitch implements SiteChange
     {
         final OwnerMarket market;
         final List<Integer> localPeers;
-        final ReplicaStatusSurvey survey;
+        ReplicaStatusSurvey survey;
         final long handoverId = node.nextSession();
         final long epoch;
         /** The owner's last response in this phase, or null. */
@@ -61,6 +61,13 @@ final class SiteSwitch implements SiteChange
         boolean isStandbyOrOwner()
         {
             return market.isOwner() || HandoverCode.ACCEPTED == response;
+        }
+
+        /** Returns whether another node of this site can become the standby, or the site has no other node. */
+        boolean hasLocalStandby()
+        {
+            return localPeers.isEmpty() ||
+                localPeers.stream().map(survey::statusOf).anyMatch((status) -> null != status && status.epoch() >= epoch);
         }
 
         boolean isDone()
@@ -158,7 +165,11 @@ final class SiteSwitch implements SiteChange
         {
             if (null != obstacle(move))
             {
-                move.survey.isComplete(nowNs);
+                if (move.survey.isComplete(nowNs) && !move.hasLocalStandby())
+                {
+                    move.survey = new ReplicaStatusSurvey(move.market, node, nodes); // The node may have caught up since.
+                }
+
                 request(move, false, nowNs);
             }
         }
@@ -209,8 +220,7 @@ final class SiteSwitch implements SiteChange
             return "its state machine has no ready replica beside this node; start one, or stop the primary";
         }
 
-        return move.localPeers.isEmpty() || move.localPeers.stream().map(move.survey::statusOf)
-            .anyMatch((status) -> null != status && status.epoch() >= move.epoch) ? null :
+        return move.hasLocalStandby() ? null :
             "no other node of this site follows it, to become the standby; start " + nodes.describe(move.localPeers.get(0)) +
             ", or wait until it has caught up";
     }
