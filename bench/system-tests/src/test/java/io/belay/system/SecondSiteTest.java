@@ -18,12 +18,15 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
+import io.belay.fanout.BelayReader;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import io.belay.fixture.StoreCalls;
@@ -37,6 +40,7 @@ import io.belay.runner.Role;
 import io.belay.runner.StateMachine;
 import io.belay.runner.Step;
 import io.belay.transport.Await;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -224,6 +228,68 @@ class SecondSiteTest
         awaitOutput("The last contact with the owner node 'alpha' was", DELTA, "site", "promote", "--accept-loss");
         assertPlacement(DELTA, GAMMA);
         assertEquals(4, cluster.market(BTC).append(DELTA, 1, 8));
+    }
+
+    @Test
+    void shouldShowEachFrameOnceIfTheOldSiteReturnsAfterATruncation()
+    {
+        start(GAMMA);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 3_000, 8);
+        awaitReceived(GAMMA, BTC);
+        final long position = JournalContent.of(cluster.directoryOf(GAMMA)).frames(BTC).get(9).position();
+        cluster.alpha().crash();
+        Await.until("the prediction is a refusal", () -> dryRunPromote().out().contains("the standby beta"), this::dryRunPromote);
+        cluster.beta().crash();
+        Await.until("the prediction is a promotion", () -> 0 == dryRunPromote().code(), this::dryRunPromote);
+        try (BelayClient client = cluster.connect(GAMMA))
+        {
+            Await.until("the log is truncated", () -> client.operator().truncate(BTC, position, 10, Cluster.TIMEOUT_NS).isDone());
+        }
+
+        restart(GAMMA);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 1, 8);
+        awaitReceived(GAMMA, BTC);
+        final List<Long> txids = new ArrayList<>();
+        try (BelayReader reader = BelayReader.connect(
+            new BelayReader.Context().aeronDirectoryName(cluster.aeronDirectory()).node(GAMMA).markets(BTC)))
+        {
+            Await.until("all frames are read", () ->
+            {
+                reader.poll((frame) -> txids.add(frame.txid()), 256);
+
+                return txids.size() > 3_000;
+            });
+        }
+
+        assertEquals(LongStream.rangeClosed(1, 3_001).boxed().toList(), txids);
+    }
+
+    @Test
+    void shouldExplainThatOnlyAFollowerHasTheLog()
+    {
+        start(GAMMA);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 3, 8);
+        awaitReceived(GAMMA, BTC);
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        List.of(ALPHA, BETA).forEach((node) -> IoUtil.delete(cluster.directoryOf(node).toFile(), false));
+
+        start(ALPHA);
+        Await.until("the owner explains", () -> cluster.alpha().err().contains("follower gamma has txid 3"), cluster::log);
+        start(BETA);
+        expect(0, "DONE", belay("promote", "--aeron-dir", cluster.aeronDirectory(), "--node", GAMMA, "--market", BTC,
+            "--accept-loss"));
+        cluster.node(GAMMA).awaitOwner(BTC, 2);
+        assertEquals(4, cluster.market(BTC).append(GAMMA, 1, 8));
+    }
+
+    private CommandRun dryRunPromote()
+    {
+        return belay(
+            "promote", "--aeron-dir", cluster.aeronDirectory(), "--node", GAMMA, "--market", BTC, "--accept-loss", "--dry-run");
     }
 
     private void addDelta()

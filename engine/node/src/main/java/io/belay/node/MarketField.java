@@ -60,7 +60,7 @@ public enum MarketField
     CONFIGURED_W(18),
     /** The configured minimum of W. */
     MINIMUM_W(26),
-    /** 0 if the market has no followers, 2 if this node is one of them, and otherwise 1. */
+    /** 0 if the market has no followers, 2 if this node is one of them, 3 if it also hears the standby, otherwise 1. */
     FOLLOWERS(27),
     /** The number of times that this node, as the owner, has made a follower the standby after a failure. */
     UNPLANNED_SWAPS(28),

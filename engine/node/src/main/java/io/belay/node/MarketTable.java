@@ -69,6 +69,7 @@ public final class MarketTable
     /** The values of {@link MarketField#FOLLOWERS} for a market that has followers. */
     public static final int HAS_FOLLOWERS = 1;
     public static final int IS_FOLLOWER = 2;
+    public static final int IS_FOLLOWER_AND_STANDBY_RESPONDS = 3;
     /** The state code of a standby whose replication session is open, but which is not yet following the owner. */
     public static final int STANDBY_OPENED = 1;
     /** The code of a derived field. Its offset lies beyond the end of the table, so an attempt to set the field fails. */

@@ -192,7 +192,7 @@ public record NodeStatus(
          */
         public boolean isFollower()
         {
-            return NEITHER == value(MarketField.ROLE) && MarketTable.IS_FOLLOWER == value(MarketField.FOLLOWERS);
+            return NEITHER == value(MarketField.ROLE) && value(MarketField.FOLLOWERS) >= MarketTable.IS_FOLLOWER;
         }
 
         /**

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
+import io.belay.node.MarketField;
+import io.belay.node.MarketTable;
 import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
 
@@ -86,7 +88,17 @@ public final class DryRunPredictor
 
     private DryRunResult promoteDegraded(final String description, final NodeStatus.Market market, final boolean isLossAccepted)
     {
-        final String explanation = self + " continues after txid " + market.txid() + " at W=1, until another node has caught up";
+        final long followers = market.values().getOrDefault(MarketField.FOLLOWERS, 0L);
+        if (isLossAccepted && MarketTable.IS_FOLLOWER_AND_STANDBY_RESPONDS == followers &&
+            MayGoAlone.OWNER != market.mayGoAlone() && !market.standby().isEmpty())
+        {
+            return DryRunResult.refused(description, self + " is a follower, and the standby " + market.standby() + " responds " +
+                "and has every acknowledged append: promote that node or, to promote this one anyway, stop it first")
+                .withUnknown("whether " + market.standby() + " has lost its log; if so, " + self + " is promoted");
+        }
+
+        final String explanation = self + " continues after txid " + market.txid() +
+            (market.minimumW() > 1 ? ", and accepts no appends" : " at W=1,") + " until another node has caught up";
         final DryRunResult withPermit =
             DryRunResult.done(description, self, "", explanation + ": it has permission to run degraded")
             .withUnknown("whether the node runs on an old copy of its directory, or on a disk that was declared wiped; if so, " +

@@ -113,7 +113,7 @@ final class MarketGauges
         }
         else if (NEITHER == role && null != progress)
         {
-            publishFollower(knownOwnerId);
+            publishFollower(knownOwnerId, false);
         }
         else
         {
@@ -168,7 +168,8 @@ final class MarketGauges
                 if (null != progress &&
                     (isConfirmedFollower || MarketDefinition.NOBODY != confirmedBy || (NEITHER == role && isNotReplicated)))
                 {
-                    publishFollower(MarketDefinition.NOBODY == confirmedBy ? ownerNodeId : confirmedBy);
+                    publishFollower(
+                        MarketDefinition.NOBODY == confirmedBy ? ownerNodeId : confirmedBy, hearsStandby(ownerLiveness));
                 }
                 else if (MarketDefinition.NOBODY == confirmedBy)
                 {
@@ -209,8 +210,16 @@ final class MarketGauges
         row.publish();
     }
 
+    private boolean hearsStandby(final OwnerLivenessMonitor ownerLiveness)
+    {
+        final EpochChain chain = replica.chain();
+        final int newest = chain.newestEstablished();
+
+        return newest >= 0 && 2 == chain.w(newest) && ownerLiveness.responds(chain.standbyNodeId(newest));
+    }
+
     /** To releases up to 0.3.0, a follower looks like a node without a role. */
-    private void publishFollower(final int ownerNodeId)
+    private void publishFollower(final int ownerNodeId, final boolean hearsStandby)
     {
         final EpochChain chain = replica.chain();
         final int newest = chain.newestEstablished();
@@ -224,7 +233,7 @@ final class MarketGauges
         }
 
         row.set(MarketField.SPARE, progress.isUnfedSpare() ? 1 : 0);
-        row.set(MarketField.FOLLOWERS, MarketTable.IS_FOLLOWER);
+        row.set(MarketField.FOLLOWERS, hearsStandby ? MarketTable.IS_FOLLOWER_AND_STANDBY_RESPONDS : MarketTable.IS_FOLLOWER);
         progress.write(row, nodeId, replica.durableTxid());
         row.publish();
     }

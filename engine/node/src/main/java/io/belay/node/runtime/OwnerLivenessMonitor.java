@@ -102,6 +102,14 @@ final class OwnerLivenessMonitor
         return heartbeatCounts.applyAsInt(nodeId);
     }
 
+    /** Returns whether a node has sent a heartbeat within the timeout. Reports nothing. */
+    boolean responds(final int nodeId)
+    {
+        final Owner owner = owners.get(nodeId);
+
+        return null != owner && 0 != owner.heartbeatCount && owner.sinceHeartbeatNs < timeoutNs;
+    }
+
     /** Returns whether a market's owner is unresponsive, and reports this the first time. */
     boolean isUnresponsive(final int nodeId)
     {

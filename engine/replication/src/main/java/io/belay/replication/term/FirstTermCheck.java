@@ -37,6 +37,8 @@ final class FirstTermCheck
     private long newestReportedEpoch = Epoch.NONE;
     private final IntHashSet respondedNodeIds = new IntHashSet();
     private final IntHashSet followerNodeIds = new IntHashSet();
+    /** The followers whose entries have been logged as missing here. */
+    private final IntHashSet reportedNodeIds = new IntHashSet();
     /** The newest of this node's epochs that a follower has reported. */
     private long newestFollowerEpoch = Epoch.NONE;
     private boolean isComplete;
@@ -62,6 +64,7 @@ final class FirstTermCheck
     {
         isComplete = true;
         followerNodeIds.clear();
+        reportedNodeIds.clear();
         newestFollowerEpoch = Epoch.NONE;
     }
 
@@ -164,6 +167,15 @@ final class FirstTermCheck
             (newestFollowerEpoch > newestReportedEpoch || followerNodeIds.contains(market.term.linkNodeId()));
     }
 
+    /** Asks while the standby is down, so that the operator learns what the followers have. The check itself starts later. */
+    void askWithoutStandby()
+    {
+        if (market.definition.hasFollowers() && market.log().chain().isEmpty())
+        {
+            nodes.requestStatusFromPeers(REQUEST_ID, market.log().marketId(), market.term.linkNodeId());
+        }
+    }
+
     /** Handles the status of a node whose copy no epoch names. */
     OwnershipDecision onFollowerStatus(final PeerReplicaStatus status, final long nowNs)
     {
@@ -181,6 +193,10 @@ final class FirstTermCheck
             {
                 market.problem("follower " + nodes.name(status.nodeId()) + " has " + status + ", which this node has lost. " +
                     "Start the market's last standby or, if its disk is lost too, promote the follower with --accept-loss");
+                if (reportedNodeIds.add(status.nodeId()))
+                {
+                    market.report(market.problem(), null);
+                }
             }
         }
 

@@ -265,6 +265,15 @@ final class OwnerRules
             !market.log().chain().isEmpty();
     }
 
+    /** Called periodically while a term waits for its standby. */
+    void onAwaitingStandby()
+    {
+        if (!selector.isAvailable(market.term.linkNodeId()))
+        {
+            firstTermCheck.askWithoutStandby();
+        }
+    }
+
     /** Returns whether the check with the other nodes allows a term to start. The caller polls this method. */
     boolean mayBegin(final long nowNs)
     {

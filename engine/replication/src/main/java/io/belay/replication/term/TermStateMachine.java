@@ -394,6 +394,10 @@ final class TermStateMachine
         {
             applyWithPause(market.rules.onDegraded(nowNs), nowNs);
         }
+        else if (market.isBetweenTerms())
+        {
+            market.rules.onAwaitingStandby();
+        }
     }
 
     /** Returns whether a diverged history with a higher established epoch has superseded this node's term. */
