@@ -109,6 +109,18 @@ enum Scenario
     FOLLOWER_FORCED_BESIDE_A_REPLICA(Mix.FOLLOWERS_SITES, (script) -> script.fencing().promoteFollowerBesideAReplica()),
     /** FENCED: with w.min=2, the follower is promoted, and both replicas return with one more frame. */
     FOLLOWER_FORCED_AT_MINIMUM_W(Mix.FOLLOWERS, (script) -> script.fencing().promoteFollowerAtMinimumW()),
+    /** S1: under load, the old owner is killed at each step of a site switch in turn. */
+    SITE_SWITCH_WITH_KILLS(Mix.FOLLOWERS_SITES, (script) -> script.sites().switchWithKills()),
+    /** FENCED: a site is promoted at an earlier point, and the old one returns, rejoins and gets its markets back. */
+    SITE_PROMOTED_AND_OLD_SITE_RETURNS(Mix.FOLLOWERS_SITES, (script) -> script.sites().promoteAndReturn()),
+    /** FENCED: a site is lost during a switch, and its follower is to be promoted while the standby responds. */
+    SITE_PROMOTED_BESIDE_THE_STANDBY(Mix.FOLLOWERS_SITES, (script) -> script.sites().promoteBesideTheStandby()),
+    /** FOLLOWED: a site promotion is killed after its truncation, and the old site returns. */
+    SITE_PROMOTION_KILLED_HALF_WAY(Mix.FOLLOWERS_SITES, (script) -> script.sites().truncateAndFollowAgain()),
+    /** S1: a rejoin fails because the owner is lost, which then returns. */
+    REJOIN_LOSES_ITS_OWNER(Mix.FOLLOWERS_SITES, (script) -> script.sites().rejoinWithoutAnOwner()),
+    /** FOLLOWED: a site's only node needs a returning node as its standby, which has had further epochs. */
+    REJOIN_AS_THE_STANDBY(Mix.FOLLOWERS, (script) -> script.sites().rejoinAsTheStandby()),
     /** ALIVE: the standby's disk is replaced while the owner cannot read a frame that precedes a snapshot. */
     DAMAGED_FRAME_AT_THE_OWNER(Mix.SNAPSHOTS, (script) -> script.damage().loseFrameBeforeSnapshot(SimWorld.ALPHA)),
     /** ALIVE: the same with the roles exchanged. */

@@ -217,15 +217,21 @@ final class SimClient
     {
         world.inject(Fault.OPERATOR, () -> "an operator at " + node + ": " + command + " " + market.name() +
             (Command.PROMOTE == command ? "" : " to " + to) + (isLossAccepted ? " --accept-loss" : ""));
+        command(command, market.marketId(), "n" + to.nodeId, isLossAccepted);
+    }
+
+    /** @param marketId 0 for all markets. */
+    void command(final Command command, final long marketId, final String argument, final boolean isLossAccepted)
+    {
         final CommandRequestEncoder request = new CommandRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, header)
             .clientSession(sessionId)
             .correlationId(++commandCount)
-            .marketId(market.marketId())
+            .marketId(marketId)
             .command(command)
             .lossAccepted(isLossAccepted ? BooleanType.T : BooleanType.F)
             .vouched(BooleanType.F)
-            .nodeName("n" + to.nodeId);
+            .nodeName(argument);
         requests.offer(buffer, 0, request.limit());
     }
 
