@@ -28,7 +28,7 @@ public final class DevDefaults
 
     private static final Set<String> COMMANDS = Set.of(
         "append", "read", "readers", "kv", "snapshot", "status", "cluster", "events", "handover", "promote", "assign",
-        "rebalance", "drill", "dump", "tail", "verify", "export", "engine");
+        "rebalance", "drill", "dump", "tail", "verify", "export", "engine", "site", "rejoin");
 
     /** The arguments that select a cluster, or may do so. */
     private static final Pattern SELECTING =

@@ -32,7 +32,8 @@ class DevDefaultsTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"append --market A", "handover --to beta", "dump --from txid:1", "kv get serve"})
+    @ValueSource(strings = {
+        "append --market A", "handover --to beta", "dump --from txid:1", "kv get serve", "site switch", "rejoin"})
     void shouldApplyUnlessTheEnvironmentNamesACluster(final String command)
     {
         assertTrue(DevDefaults.appliesTo(List.of(command.split(" ")), Map.of("BELAY_HOME", "/opt")));
