@@ -1,6 +1,7 @@
 package io.belay.cli.common;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -14,13 +15,16 @@ import io.belay.client.BelayException;
 import io.belay.client.Change;
 import io.belay.client.Operator;
 import io.belay.driver.BelayDriver;
+import io.belay.fanout.NodeDirectories;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
+import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
 import io.belay.node.status.PublishedMarkets;
 import io.belay.support.text.JsonLine;
 import io.belay.support.text.Paragraph;
+import io.belay.transport.DriverNodes;
 import io.belay.transport.internal.DevLookup;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
@@ -142,6 +146,43 @@ public final class ChangeOptions
             nodeName = DevDefaults.nodeDirectory(aeronDirectory, isWanted)
                 .map((directory) -> directory.getFileName().toString()).orElse(null);
         }
+    }
+
+    /** Adds the name and directory of this machine's running node, which a file that all machines share does not have. */
+    public Settings withLocalNode(final Settings settings)
+    {
+        if (settings.has("belay.node") && settings.has("belay.dir"))
+        {
+            return settings;
+        }
+
+        final String driver = DriverNodes.driverDirectory(
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.aeron().get("aeron.dir"));
+        final String name = settings.has("belay.node") ? settings.text("belay.node", null) :
+            SavedDefaults.isGiven(spec, "--node") ? nodeName : null;
+        final List<Path> directories = NodeDirectories.at(Path.of(driver)).stream().filter((directory) ->
+        {
+            final NodeStatus status = NodeStatus.readShown(directory);
+
+            return status.alive() && (null == name || name.equals(status.nodeName()));
+        }).toList();
+        if (directories.isEmpty())
+        {
+            throw new UnreachableException("no node " + (null == name ? "" : name + " ") + "runs with the media driver in " +
+                driver + "; start the node, or pass the directory of its driver with --aeron-dir");
+        }
+
+        if (directories.size() > 1)
+        {
+            throw new ParameterException(spec.commandLine(),
+                "several nodes share the media driver in " + driver + "; choose one with --node");
+        }
+
+        final Path directory = directories.get(0);
+        final String origin = "the running node";
+
+        return settings.with("belay.node", NodeStatus.readShown(directory).nodeName(), origin)
+            .with("belay.dir", directory.toString(), origin);
     }
 
     /** Selects the node of a configuration and its media driver, unless the command line names others. */

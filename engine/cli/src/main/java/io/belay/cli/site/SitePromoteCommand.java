@@ -72,7 +72,7 @@ public final class SitePromoteCommand implements Callable<Integer>
     public Integer call()
     {
         final long timeoutNs = options.timeoutNs();
-        final Settings settings = configOptions.settings();
+        final Settings settings = options.withLocalNode(configOptions.settings());
         final NodeConfig config = NodeConfig.from(settings);
         options.selectConfiguredNode(config);
         try (BelayClient client = options.connect())
