@@ -46,6 +46,8 @@ public final class Watermarks
     private volatile long committedPosition;
     private volatile long committedTxid;
     private Mirror mirror = NO_MIRROR;
+    /** What the mirror has been told. Recovery sets the committed txid before there is a mirror. */
+    private long mirroredTxid;
 
     /** Publishes the watermarks to other processes. */
     public interface Mirror
@@ -76,6 +78,7 @@ public final class Watermarks
     public void mirror(final Mirror newMirror)
     {
         mirror = newMirror;
+        mirroredTxid = 0;
     }
 
     /**
@@ -108,8 +111,9 @@ public final class Watermarks
      */
     public void commitFrame(final long txid)
     {
-        if (txid != committedTxid)
+        if (txid != mirroredTxid || txid != committedTxid)
         {
+            mirroredTxid = txid;
             TXID.lazySet(this, txid);
             mirror.onFrameCommitted(txid);
         }
