@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.client.BelayClient;
@@ -42,6 +44,8 @@ class RemoteAccessTest
 {
     /** The market of the one test that changes the owner. */
     private static final String HANDED_OVER = "ETH-USD";
+    /** Likewise, for a client that knows only the first owner. */
+    private static final String MOVED = "SOL-USD";
     private static final long TIMEOUT_NS = 20_000_000_000L;
 
     @TempDir
@@ -52,11 +56,12 @@ class RemoteAccessTest
     static void start()
     {
         // No node fails, so a busy machine must not look like a failure.
-        cluster = Cluster.onMachines(directory).with("belay.markets", BTC + "," + HANDED_OVER)
+        cluster = Cluster.onMachines(directory).with("belay.markets", BTC + "," + HANDED_OVER + "," + MOVED)
             .with("belay.replica.timeout", "60s").with("belay.disk.timeout", "60s")
             .with("belay.node.alpha.clients", "127.0.0.1:" + UdpPorts.free())
             .with("belay.node.beta.clients", "127.0.0.1:" + UdpPorts.free());
         cluster.startNodes().alpha().awaitOwner(HANDED_OVER, 2);
+        cluster.alpha().awaitOwner(MOVED, 2);
     }
 
     @AfterAll
@@ -126,6 +131,27 @@ class RemoteAccessTest
         {
             assertEquals(ALPHA, client.nodeName());
             appendDurably(client.market(HANDED_OVER), 10);
+        }
+    }
+
+    /** A gateway learns of a node that was added to the cluster only from the replicas, after its client has connected. */
+    @Test
+    void shouldReachOwnerThatIsReportedAfterConnecting()
+    {
+        final Map<String, String> reported = new HashMap<>(Map.of("gamma", "no address"));
+        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
+            BelayClient client = BelayClient.connect(context(lonely.aeronDirectoryName())
+                .remoteNode(ALPHA, cluster.get("belay.node.alpha.clients")).reportedNodes(() -> reported));
+            BelayClient local = BelayClient.connect(context(cluster.machine(ALPHA).aeronDirectory())))
+        {
+            final Market market = client.market(MOVED);
+            appendDurably(market, 10);
+            final Change change = local.operator().handOver(MOVED, BETA, TIMEOUT_NS);
+            assertEquals(Change.Ending.DONE, change.ending(), change::toString);
+            assertEquals(RefusalCode.NOT_OWNER, market.appendAndAwait(new UnsafeBuffer(new byte[10]), 0, 10).code());
+
+            reported.put(BETA, cluster.get("belay.node.beta.clients"));
+            appendDurably(client.market(MOVED), 10);
         }
     }
 

@@ -292,7 +292,7 @@ public final class BelayClient implements AutoCloseable
                 settings.errorHandler));
             settings.idleStrategy = usesNodeIdleStrategy ? local.idleStrategy(settings.idleStrategy) : settings.idleStrategy;
             timeoutNs = settings.connectTimeoutNs - local.driverWaitNs();
-            nodes = new ReachableNodes(local, settings.remoteNodes);
+            nodes = new ReachableNodes(local, settings.remoteNodes, settings.reportedNodes);
             clientCore = new ClientCore(settings, clock, nodes);
         }
         catch (final NodeNotFoundException ex)
@@ -740,6 +740,7 @@ public final class BelayClient implements AutoCloseable
         String node;
         boolean isRemote;
         final Map<String, String> remoteNodes = new TreeMap<>();
+        Supplier<Map<String, String>> reportedNodes = Map::of;
         LinkConfig link;
         long clientId;
         boolean isNewClient;
@@ -831,6 +832,20 @@ public final class BelayClient implements AutoCloseable
             }
             remoteNodes.put(Objects.requireNonNull(name, "name"), endpoint);
             return remote(true);
+        }
+
+        /**
+         * Lets a {@link #remote} client reach nodes that are added or moved while it runs. The client calls the supplier on the
+         * thread that uses it, when it connects or searches for an owner, so the supplier must not block.
+         *
+         * @param endpoints returns the current {@code host:port} of each node by name. They replace those of
+         *                  {@link #remoteNode}; an entry of another form is ignored. By default there are none.
+         * @return this context.
+         */
+        public Context reportedNodes(final Supplier<Map<String, String>> endpoints)
+        {
+            reportedNodes = Objects.requireNonNull(endpoints, "endpoints");
+            return this;
         }
 
         /**
@@ -1089,6 +1104,7 @@ public final class BelayClient implements AutoCloseable
             copy.park = park;
             copy.heldHandler = heldHandler;
             copy.remoteNodes.putAll(remoteNodes);
+            copy.reportedNodes = reportedNodes;
 
             return copy.outcomeHandler(outcomeHandler);
         }

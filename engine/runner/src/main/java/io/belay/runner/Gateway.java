@@ -213,7 +213,7 @@ public final class Gateway implements AutoCloseable
             aeron, config.name.isEmpty() ? "gateway-" + ProcessHandle.current().pid() : config.name, cycle.primaryNode());
         if (!config.replicas.isEmpty() && !cycle.nodeAddresses().isEmpty())
         {
-            cycle.nodeAddresses().forEach(client.remote(true)::remoteNode);
+            cycle.nodeAddresses().forEach(client.remote(true).reportedNodes(cycle::nodeAddresses)::remoteNode);
         }
 
         return new ClientLogAppender.Target(client, config.market);

@@ -32,7 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -73,8 +73,8 @@ final class GatewayCycle
     private final RunnerAnswerDecoder answer = new RunnerAnswerDecoder();
     private final ExpandableArrayBuffer envelope = new ExpandableArrayBuffer();
     private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
-    /** The nodes' addresses for remote appends, as the replicas have reported them. */
-    private final Map<String, String> addresses = new TreeMap<>();
+    /** The nodes' addresses for remote appends, as the replicas have reported them. A connecting client reads them too. */
+    private final Map<String, String> addresses = new ConcurrentSkipListMap<>();
     /** The newest status of a primary. */
     private long epoch;
     private long term;

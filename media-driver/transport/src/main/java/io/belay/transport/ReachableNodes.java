@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import io.aeron.exceptions.AeronException;
 import io.belay.transport.internal.DatagramSize;
@@ -19,6 +20,7 @@ public final class ReachableNodes implements Nodes
 
     private final DriverNodes local;
     private final Map<String, RemoteEntry> remoteEntries = new TreeMap<>();
+    private final Supplier<Map<String, String>> reported;
     private long entryCount;
 
     /** A node on another machine. It has no local counter, so it is given a negative registration id. */
@@ -31,10 +33,13 @@ public final class ReachableNodes implements Nodes
      *
      * @param local the nodes on this machine; closed with this object.
      * @param configured the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
+     * @param reported returns the endpoints that a service currently reports, which may include nodes that were added later.
      */
-    public ReachableNodes(final DriverNodes local, final Map<String, String> configured)
+    public ReachableNodes(
+        final DriverNodes local, final Map<String, String> configured, final Supplier<Map<String, String>> reported)
     {
         this.local = local;
+        this.reported = reported;
         configured.forEach((name, endpoint) -> put(name, endpoint, true));
         addAdvertisedNodes();
     }
@@ -49,6 +54,14 @@ public final class ReachableNodes implements Nodes
 
     private void addAdvertisedNodes()
     {
+        reported.get().forEach((name, endpoint) ->
+        {
+            final RemoteEntry known = remoteEntries.get(name);
+            if (HostAddress.isEndpoint(endpoint) && (null == known || !known.endpoint.equals(endpoint)))
+            {
+                put(name, endpoint, true);
+            }
+        });
         for (final RemoteNode advertised : local.remoteNodes())
         {
             final RemoteEntry known = remoteEntries.get(advertised.name());

@@ -163,7 +163,8 @@ final class AeronEnvironment implements ClientEnvironment
             .connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
             .outcomeTimeoutNs(context.timeoutNs).node(replicas.lastStatus().node()).errorHandler(context.errorHandler);
 
-        return context.isRemote ? NodeAddresses.addRemoteNodes(replicas.nodes(), client) : client;
+        return !context.isRemote ? client : NodeAddresses.addRemoteNodes(replicas.nodes(), client)
+            .reportedNodes(() -> NodeAddresses.appendEndpoints(replicas.nodes()));
     }
 
     @Override

@@ -50,7 +50,8 @@ final class ReplicaSelector implements AutoCloseable
     private final KvAnswerDecoder answer = new KvAnswerDecoder();
     private final KvResultDecoder result = new KvResultDecoder();
     private final ExpandableArrayBuffer hello = new ExpandableArrayBuffer();
-    private List<NodeAddresses> nodes = List.of();
+    /** A client that connects on another thread reads them too. */
+    private volatile List<NodeAddresses> nodes = List.of();
     private Listener listener;
     private StoreReplicaConnection polled;
     private StoreReplicaConnection selected;

@@ -1,6 +1,8 @@
 package io.belay.kv.wire;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.belay.client.BelayClient;
@@ -34,10 +36,19 @@ public record NodeAddresses(String node, String appends, String store)
         return word.isEmpty() || HostAddress.isEndpoint(word);
     }
 
+    /** Returns the endpoint of each node that accepts remote appends, by name. */
+    public static Map<String, String> appendEndpoints(final List<NodeAddresses> nodes)
+    {
+        final Map<String, String> endpoints = new TreeMap<>();
+        nodes.stream().filter((each) -> !each.appends.isEmpty()).forEach((each) -> endpoints.put(each.node, each.appends));
+
+        return endpoints;
+    }
+
     /** Adds each node that accepts remote appends to the client context, and returns the context. */
     public static BelayClient.Context addRemoteNodes(final List<NodeAddresses> nodes, final BelayClient.Context context)
     {
-        nodes.stream().filter((each) -> !each.appends.isEmpty()).forEach((each) -> context.remoteNode(each.node, each.appends));
+        appendEndpoints(nodes).forEach(context::remoteNode);
 
         return context;
     }
