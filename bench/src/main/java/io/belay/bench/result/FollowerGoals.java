@@ -39,7 +39,8 @@ public final class FollowerGoals
     /** The targets apply to every kill, so the slowest one has a row of its own. */
     public static List<Goal> swap(final Results results, final String part, final int markets, final long timeoutMs)
     {
-        final Bounds bounds = 1 == markets ? atMost(timeoutMs + 750, timeoutMs + 100) : atMost(timeoutMs + 3000, timeoutMs + 500);
+        final double timeout = (double)timeoutMs;
+        final Bounds bounds = 1 == markets ? atMost(timeout + 750, timeout + 100) : atMost(timeout + 3000, timeout + 500);
         final String suffix = " to W=2" + (1 == markets ? "" : ", " + markets + " markets");
         final PerRound all = results.largest(List.of(part + OWNER_KILLED, part + STANDBY_KILLED)::contains);
 
