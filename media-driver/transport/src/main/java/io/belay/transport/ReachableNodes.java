@@ -29,6 +29,17 @@ public final class ReachableNodes implements Nodes
     }
 
     /**
+     * Creates the set of reachable nodes, to which no service reports others.
+     *
+     * @param local the nodes on this machine; closed with this object.
+     * @param configured the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
+     */
+    public ReachableNodes(final DriverNodes local, final Map<String, String> configured)
+    {
+        this(local, configured, Map::of);
+    }
+
+    /**
      * Creates the set of reachable nodes.
      *
      * @param local the nodes on this machine; closed with this object.
