@@ -153,7 +153,7 @@ final class SitePromotion implements SiteChange
         return PeerReplicaStatus.of(node.id(), market.sharedState());
     }
 
-    /** A lead in control entries is no reason to prefer a node, least of all to one that has more frames of another market. */
+    /** A lead in control entries must not decide, least of all against a node that has more frames of another market. */
     private static boolean hasMoreFrames(final PeerReplicaStatus status, final PeerReplicaStatus other)
     {
         return status.isAheadOf(other) && status.txid() != other.txid();
