@@ -1109,7 +1109,7 @@ final class PlantedFaults
             edit("ReplicaCore", "market.follower.onSessionOpened();", "")),
         fault("supersede-a-frame-before-a-forced-promotion", "R6: a follower keeps the frames that may have been acknowledged",
             Scenario.FOLLOWER_HAS_A_LOST_FRAME, 1,
-            edit("FollowerLog", "needsOperator = mayLoseFrames || ", "needsOperator = ")),
+            edit("ReplicaMarket", "if (null != follower && commonTxid < history.lastTxid() && ", "if (commonTxid < 0 && ")),
         fault("rebase-over-a-frame-before-a-forced-promotion", "R6: a snapshot does not replace those frames either",
             Scenario.FOLLOWER_HAS_A_LOST_FRAME_BEYOND_RETENTION, 1,
             edit("ReplicaCore", "!market.follower.prepareRebase(common, commonTxid)", "common < 0")),

@@ -182,11 +182,10 @@ final class FollowerLog
         return EpochAllocator.isForcedStep(history.lastEpoch(), market.sessionEpoch);
     }
 
-    /** The last frames before a forced promotion may have been acknowledged, although no later entry has recorded that. */
+    /** Supersedes the entries after a common point, unless they may have been acknowledged and no operator accepts the loss. */
     Result supersedeAfter(final long commonPosition, final long commonTxid)
     {
-        final boolean mayLoseFrames = commonTxid < history.lastTxid() && precedesForcedPromotion();
-        final boolean needsOperator = mayLoseFrames || !market.maySupersedeAfter(commonPosition, commonTxid);
+        final boolean needsOperator = !market.maySupersedeAfter(commonPosition, commonTxid);
         final boolean isLossAccepted = market.sharedState.followerProgress().isLossAccepted();
         divergedTxid = commonTxid + 1;
         if (history.chain().isTrimmedAt(commonPosition) || (needsOperator && !isLossAccepted))
