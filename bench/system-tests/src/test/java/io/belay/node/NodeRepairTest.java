@@ -122,6 +122,11 @@ class NodeRepairTest
     void shouldRepairBothNodesWhileAReaderWaits() throws IOException
     {
         start();
+        // A node indexes what it has just written, and would skip its damage. After a restart, it reads the file from its start.
+        cluster.beta().crash();
+        cluster.start(BETA).awaitWell(BTC);
+        cluster.beta().awaitWell(ETH);
+        cluster.alpha().awaitOwner(BTC, 2);
         final long epoch = cluster.alpha().market(BTC).epoch();
         inject(Fault.FLIPPED_BIT, sealed(ALPHA).get(0).path(), BTC_OFFSET);
         inject(Fault.FLIPPED_BIT, sealed(BETA).get(0).path(), BTC_OFFSET / 2);
