@@ -1,6 +1,7 @@
 package io.belay.testkit;
 
 import io.belay.client.BelayClient;
+import io.belay.client.Change;
 import io.belay.client.Market;
 import io.belay.fixture.Cluster;
 import io.belay.node.config.ClusterConfig;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -74,6 +76,40 @@ class AuthenticatedGatewayTest
             Await.until("the term is dropped", () -> rival.poll() >= 0 && cluster.alpha().err().contains("only the replicas"));
             assertEquals("desk", desk.submit("who").join().text());
             assertEquals(List.of(), ledger.closedSessions);
+        }
+    }
+
+    /** Alpha takes the gateway's secret for a node's, so it leaves the frames unchanged, as a node of version 0.3 does. */
+    @Test
+    void shouldKeepASessionThatWasOpenedThroughANodeThatDoesNotAuthenticate()
+    {
+        try (Cluster cluster = Cluster.onMachines(directory))
+        {
+            final Map<String, String> replicas = Map.of(ALPHA, ClusterConfig.freeEndpoint(), BETA, ClusterConfig.freeEndpoint());
+            cluster.machine(ALPHA).writeSecrets(NODE, DESK.replace("append", "node"));
+            cluster.machine(BETA).writeSecrets(NODE, DESK, RIVAL);
+            cluster.machine("desk").writeSecrets(DESK, "append desk " + NODE); // Alpha responds with its own secret.
+            cluster.machine("rival").writeSecrets(RIVAL);
+            Stream.of(ALPHA, BETA, "desk", "rival").forEach((machine) -> cluster.machine(machine).startDriver());
+            cluster.with("belay.node.alpha.clients", ClusterConfig.freeEndpoint())
+                .with("belay.node.beta.clients", ClusterConfig.freeEndpoint()).startNodes();
+            replicas.forEach((node, address) -> cluster.closeLater(Replica.start(new Replica.Context().market(BTC).listen(address)
+                .aeronDirectoryName(cluster.machine(node).aeronDirectory()).connectTimeout(RunnerFixture.PATIENCE),
+                new Ledger())));
+            final Function<String, Gateway.Context> from = (machine) -> new Gateway.Context().market(BTC).name("fix")
+                .aeronDirectoryName(cluster.machine(machine).aeronDirectory()).replicas(replicas.get(ALPHA), replicas.get(BETA))
+                .connectTimeout(RunnerFixture.PATIENCE).timeout(RunnerFixture.PATIENCE);
+            final ConcurrentGateway desk = cluster.closeLater(ConcurrentGateway.connect(from.apply("desk")));
+            assertEquals("", desk.submit("who").join().text());
+
+            final BelayClient operator = cluster.closeLater(BelayClient.connect(cluster.machine(ALPHA).clientContext()));
+            Await.until("beta owns the market",
+                () -> Change.Ending.DONE == operator.operator().handOver(BTC, BETA, Cluster.TIMEOUT_NS).ending());
+
+            assertEquals("", desk.submit("who").join().text());
+            assertEquals(StateMachineException.Code.SESSION_REFUSED,
+                assertThrows(StateMachineException.class, () -> Gateway.connect(from.apply("rival"))).code());
+            assertEquals("desk", cluster.closeLater(ConcurrentGateway.connect(from.apply("desk"))).submit("who").join().text());
         }
     }
 

@@ -11,6 +11,7 @@ import io.belay.sbe.runner.RunnerOpenDecoder;
 import io.belay.sbe.runner.RunnerSessionCommandDecoder;
 import io.belay.sbe.runner.RunnerSessionOpenDecoder;
 import io.belay.sbe.runner.RunnerSessionOpenEncoder;
+import io.belay.transport.internal.SenderNames;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
@@ -29,8 +30,6 @@ final class SenderAuthentication
 {
     /** The sender is the first field of all frames that have one. */
     private static final int SENDER_OFFSET = Entry.HEADER_LENGTH;
-    private static final int FNV_BASIS = 0x811C_9DC5;
-    private static final int FNV_PRIME = 0x0100_0193;
 
     private final LongPredicate isCommandMarket;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -110,12 +109,12 @@ final class SenderAuthentication
         {
             case RunnerSessionOpenDecoder.TEMPLATE_ID ->
             {
-                open.wrap(message, offset + Entry.HEADER_LENGTH).sender(hashOf(sender)).principal(sender);
+                open.wrap(message, offset + Entry.HEADER_LENGTH).sender(SenderNames.hashOf(sender)).principal(sender);
                 yield true;
             }
             case RunnerSessionCommandDecoder.TEMPLATE_ID, RunnerConfirmDecoder.TEMPLATE_ID ->
             {
-                message.putInt(offset + SENDER_OFFSET, hashOf(sender), ByteOrder.LITTLE_ENDIAN);
+                message.putInt(offset + SENDER_OFFSET, SenderNames.hashOf(sender), ByteOrder.LITTLE_ENDIAN);
                 yield true;
             }
 
@@ -125,17 +124,5 @@ final class SenderAuthentication
             case RunnerOpenDecoder.TEMPLATE_ID, RunnerCloseDecoder.TEMPLATE_ID -> true;
             default -> false;
         };
-    }
-
-    /** Returns a positive FNV-1a hash. Operators choose the names, so a client cannot look for a collision. */
-    private static int hashOf(final String name)
-    {
-        int hash = FNV_BASIS;
-        for (int i = 0; i < name.length(); i++)
-        {
-            hash = (hash ^ name.charAt(i)) * FNV_PRIME;
-        }
-
-        return Math.max(1, hash & Integer.MAX_VALUE);
     }
 }

@@ -11,6 +11,7 @@ import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.CallGuard;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
+import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Connector;
 import io.belay.transport.DriverNodes;
@@ -133,6 +134,8 @@ public final class Gateway implements AutoCloseable
         final long timeoutNs = config.connectTimeout.toNanos();
         cycle = new GatewayCycle(config, openStreams(Math.min(timeoutNs, Connector.TIMEOUT_NS)), log, config.replyHandler,
             1 + (new SecureRandom().nextLong() >>> 2), System.nanoTime());
+        final AcceptedSecrets secrets = AcceptedSecrets.read(Path.of(aeron.directoryName()));
+        cycle.setSecretName(null == secrets ? "" : secrets.clientName());
         pollOnce();
         while (!cycle.isOpened())
         {

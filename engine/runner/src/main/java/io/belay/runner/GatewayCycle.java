@@ -25,6 +25,7 @@ import io.belay.transport.HostAddress;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.RetryTimer;
 import io.belay.transport.ServerConnection;
+import io.belay.transport.internal.SenderNames;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -96,6 +97,7 @@ final class GatewayCycle
     private long committedEpoch;
     /** Whether the session uses the frames of format 2. */
     private boolean isAuthenticated;
+    private int secretHash;
     /** The last message to deliver before a closed session ends. */
     private long finalMessage = Long.MAX_VALUE;
     private long closeSequence = Market.TRY_LATER;
@@ -219,6 +221,15 @@ final class GatewayCycle
         nowNs = startNs;
         progressNs = startNs;
         refusedUntilNs = startNs;
+    }
+
+    /**
+     * Names the client secret that may use the session if a node of version 0.3 opens it. Later versions overwrite this with the
+     * secret that they have authenticated. Only a node sets the principal.
+     */
+    void setSecretName(final String secretName)
+    {
+        secretHash = secretName.isEmpty() ? 0 : SenderNames.hashOf(secretName);
     }
 
     /** Adds the streams to a replica. */
@@ -363,7 +374,7 @@ final class GatewayCycle
                 .firstSequence(config.firstSequence).putName(name, 0, name.length).limit();
         }
 
-        return new RunnerSessionOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).sender(0)
+        return new RunnerSessionOpenEncoder().wrapAndApplyHeader(out, 0, headerEncoder).sender(secretHash)
             .timeoutMs((int)config.sessionTimeout.toMillis()).instance(instance).seenTxid(statusTxid)
             .firstSequence(config.firstSequence).firstMessage(config.firstMessage).principal("")
             .receivesMessages(RunnerMessages.flag(null != config.messageHandler)).putName(name, 0, name.length).limit();

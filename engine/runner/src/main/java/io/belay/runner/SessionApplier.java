@@ -117,7 +117,11 @@ final class SessionApplier
     /** A gateway without a secret may go back to version 0.3, which is not authenticated, once its session has ended. */
     private static boolean isSameHolder(final Request request, final Sender sender)
     {
-        return request.principal.equals(sender.session.principal()) &&
+        // A session that a node of version 0.3 has opened has no principal, but the hash that the gateway has stated.
+        final boolean isStatedSecret =
+            sender.session.principal().isEmpty() && 0 != sender.secretHash && request.secretHash == sender.secretHash;
+
+        return (isStatedSecret || request.principal.equals(sender.session.principal())) &&
             (UNKNOWN_SECRET != request.secretHash || !sender.isAuthenticated || !sender.isOpen());
     }
 

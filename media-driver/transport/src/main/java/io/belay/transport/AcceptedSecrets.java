@@ -43,6 +43,13 @@ public record AcceptedSecrets(String sends, List<Entry> accepts, String problem)
             lines.get(0), entries.stream().map((words) -> new Entry(words[0], words[1], words[2])).toList(), lines.get(1));
     }
 
+    /** Returns the name of the driver's own secret, or its role if it has none. It is empty unless that secret is a client's. */
+    public String clientName()
+    {
+        return accepts.stream().filter((entry) -> entry.id.equals(sends) && !"node".equals(entry.role))
+            .map((entry) -> entry.name.isEmpty() ? entry.role : entry.name).findFirst().orElse("");
+    }
+
     /** Returns the text format. The inverse of {@link #parse}. */
     public String text()
     {

@@ -19,6 +19,9 @@ public record SenderNames(Path driverDirectory)
      */
     public static final String ENFORCING_ALIAS = "belay-limits";
 
+    private static final int FNV_BASIS = 0x811C_9DC5;
+    private static final int FNV_PRIME = 0x0100_0193;
+
     /**
      * The holder of a secret.
      *
@@ -43,6 +46,18 @@ public record SenderNames(Path driverDirectory)
     {
         return "permission denied: this client's secret is limited to the markets " + permitted + ". To use market '" + market +
             "', add it to the secret's line in the secret file of every server";
+    }
+
+    /** Returns a positive FNV-1a hash. Operators choose the names, so a client cannot look for a collision. */
+    public static int hashOf(final String name)
+    {
+        int hash = FNV_BASIS;
+        for (int i = 0; i < name.length(); i++)
+        {
+            hash = (hash ^ name.charAt(i)) * FNV_PRIME;
+        }
+
+        return Math.max(1, hash & Integer.MAX_VALUE);
     }
 
     private Path fileOf(final int sessionId)
