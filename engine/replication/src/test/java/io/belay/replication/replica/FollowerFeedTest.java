@@ -13,15 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import io.belay.journal.EpochChain;
 import io.belay.journal.JournalReader;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.replication.FrameSink;
+import io.belay.replication.TestEntries;
 import io.belay.replication.internal.follower.FollowerClient;
 import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.wal.Claim;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.MessageHandler;
@@ -32,6 +35,8 @@ import io.belay.wire.MessageCorruptor;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An owner's feed and a follower, without the other agents. */
 class FollowerFeedTest
@@ -89,6 +94,30 @@ class FollowerFeedTest
 
         feed.isReceiving = true;
         feed.catchUp();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotDelayACurrentMarketForTheCatchUpOfAnother(final boolean subscribesLater)
+    {
+        final Feed feed = new Feed();
+        feed.append(60_000);
+        feed.commit();
+        for (int i = 0; subscribesLater && i < 4; i++)
+        {
+            feed.step();
+        }
+
+        final ReplicaMarket current = feed.addMarketWithOneFrame();
+        for (int i = 0; i < 8; i++)
+        {
+            feed.step();
+        }
+
+        assertEquals(1, current.committedTxid());
+        assertTrue(feed.follower.committedTxid() < 60_000, "the other market is still catching up");
+        feed.catchUp();
+        assertEquals(List.of(), feed.errors);
     }
 
     @Test
@@ -181,6 +210,29 @@ class FollowerFeedTest
             client = new FollowerClient(BETA, TIMING, new PausableStream(), () -> nowNs, errors::add);
             client.addPeer(status);
             client.addMarket(MARKET, core.enableFollowing(MARKET, TIMING, () -> true, 1));
+        }
+
+        /** Returns the follower's side of a second market, whose entries are the last ones in the owner's journal. */
+        ReplicaMarket addMarketWithOneFrame()
+        {
+            final long marketId = MARKET + 1;
+            final TestEntries log = new TestEntries(marketId);
+            final ReplicaMarket owned = owner.core.add(marketId, "ETH-USD", ALPHA);
+            owner.core.onMarketOpen(new MarketOpenRequest(TestReplica.SOURCE, TestReplica.OTHER_SESSION, marketId, FIRST_EPOCH,
+                TestReplica.OWNER_INSTANCE, ALPHA, Claim.OWNS, 0, 0, new EpochChain()));
+            owner.core.onMatch(TestReplica.SOURCE, TestReplica.OTHER_SESSION, marketId, 0, 0);
+            owner.receive(log.start(FIRST_EPOCH, 1, 1));
+            owner.receive(log.established(FIRST_EPOCH, 2, 0));
+            owner.receive(log.frame(FIRST_EPOCH, 3, 1));
+            owner.endPoll();
+            owner.journal.seal();
+            owned.sharedState.new OwnerAgentWriter().setOwned(true);
+            owned.sharedState.watermarks().commit(3);
+            agent.addMarket(marketId, owned.sharedState, new FollowerReport(BETA, TIMING, nowNs));
+            final ReplicaMarket followed = core.add(marketId, "ETH-USD", ALPHA);
+            client.addMarket(marketId, core.enableFollowing(marketId, TIMING, () -> true, 1));
+
+            return followed;
         }
 
         void append(final int count)

@@ -9,15 +9,24 @@ import io.belay.transport.OutboundStream;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
- * Feeds one follower with all of its markets. One scan stays at the end of the journal. A second one serves the markets that have
- * just been subscribed to, until it has reached the first, so a market that is far behind does not hold back the current ones.
+ * Feeds one follower with all of its markets. One scan stays at the end of the journal. Catch-up scans serve the markets that
+ * have just been subscribed to, until they have reached it. Only markets that are about equally far behind share a catch-up.
  * Nothing is read while the stream is back pressured, which bounds the memory for a slow follower.
  */
 final class FollowerFeed implements AutoCloseable
 {
+    /**
+     * A market does not wait for a scan that is more than this many times as far behind. The number of scans therefore grows only
+     * with the logarithm of the backlog.
+     */
+    private static final int BACKLOG_RATIO_MAX = 4;
+    /** Reading this many more entries costs less than another scan. */
+    private static final int SHORT_BACKLOG = 1024;
+
     final int nodeId;
 
     private final FeedContext context;
@@ -27,7 +36,8 @@ final class FollowerFeed implements AutoCloseable
     private final List<MarketFeed> awaitingResponse = new ArrayList<>();
     private final List<MarketFeed> withQueuedEntries = new ArrayList<>();
     private final FeedScan live;
-    private final FeedScan catchUp;
+    /** Each one began nearer to the end of the journal than those before it. */
+    private final List<FeedScan> catchUps = new ArrayList<>();
     private boolean hasWaitingMarkets;
     /** The time at which a market was last found to be streaming. */
     private long activeNs;
@@ -39,7 +49,6 @@ final class FollowerFeed implements AutoCloseable
         activeNs = nowNs;
         publisher = new FeedPublisher(context.nodeId(), stream);
         live = new FeedScan(context, publisher, byMarketId);
-        catchUp = new FeedScan(context, publisher, byMarketId);
     }
 
     void addMarket(final long marketId, final SharedMarketStates.SharedState sharedState, final FollowerReport report)
@@ -76,10 +85,13 @@ final class FollowerFeed implements AutoCloseable
             }
         }
 
-        if (catchUp.isOpen() && markets.stream().noneMatch((market) -> catchUp == market.scan))
+        for (int i = catchUps.size() - 1; i >= 0; i--)
         {
-            catchUp.close();
-            hasWaitingMarkets = true;
+            final FeedScan catchUp = catchUps.get(i);
+            if (markets.stream().noneMatch((market) -> catchUp == market.scan))
+            {
+                endCatchUp(i);
+            }
         }
     }
 
@@ -89,8 +101,7 @@ final class FollowerFeed implements AutoCloseable
         if (live.isOpen() && nowNs - activeNs > context.timing().timeoutNs())
         {
             markets.forEach(MarketFeed::end);
-            live.close();
-            catchUp.close();
+            closeScans();
         }
 
         // A response declares the earlier entries as sent, and the first one of a subscription must precede its entries.
@@ -105,7 +116,7 @@ final class FollowerFeed implements AutoCloseable
         }
 
         final boolean isLiveBehind = live.poll(Long.MAX_VALUE, nowNs);
-        final boolean isCatchUpBehind = pollCatchUp(nowNs);
+        final boolean isCatchUpBehind = pollCatchUps(nowNs);
 
         return publisher.flush() && (isLiveBehind || isCatchUpBehind);
     }
@@ -148,65 +159,88 @@ final class FollowerFeed implements AutoCloseable
         return !publisher.isBackPressured();
     }
 
-    /** Adds the waiting markets to the catch-up. One whose entries that scan has already passed waits for the next. */
+    /** Begins with the market that is furthest behind, so that the others can share its scan. */
     private void assignScans()
     {
         hasWaitingMarkets = false;
-        if (!live.isOpen() && !live.open(context.journal().durableSequence() + 1))
+        if (live.isOpen() || live.open(context.journal().durableSequence() + 1))
         {
-            return;
-        }
-
-        long fromSequence = catchUp.isOpen() ? catchUp.nextSequence() : Long.MAX_VALUE;
-        for (int i = 0; i < markets.size() && !catchUp.isOpen(); i++)
-        {
-            final MarketFeed market = markets.get(i);
-            fromSequence = market.isWaitingForScan() ? Math.min(fromSequence, market.fromSequence()) : fromSequence;
-        }
-
-        for (int i = 0; i < markets.size(); i++)
-        {
-            final MarketFeed market = markets.get(i);
-            if (market.isWaitingForScan() && market.fromSequence() >= fromSequence)
-            {
-                market.scan = market.fromSequence() >= live.nextSequence() ? live : catchUp;
-            }
-        }
-
-        if (!catchUp.isOpen() && fromSequence < live.nextSequence())
-        {
-            catchUp.open(fromSequence);
+            markets.stream().filter(MarketFeed::isWaitingForScan).sorted(Comparator.comparingLong(MarketFeed::fromSequence))
+                .forEachOrdered(this::assignScan);
         }
     }
 
-    private boolean pollCatchUp(final long nowNs)
+    /** If every suitable scan has already passed the market's entries, the market waits until one of them has ended. */
+    private void assignScan(final MarketFeed market)
     {
-        if (!catchUp.isOpen())
+        final long backlog = live.nextSequence() - market.fromSequence();
+        if (backlog <= 0)
         {
-            return false;
+            market.scan = live;
+            return;
         }
 
+        boolean hasSuitableScan = false;
+        for (final FeedScan catchUp : catchUps)
+        {
+            if (live.nextSequence() - catchUp.nextSequence() <= BACKLOG_RATIO_MAX * backlog + SHORT_BACKLOG)
+            {
+                hasSuitableScan = true;
+                market.scan = catchUp.nextSequence() <= market.fromSequence() ? catchUp : market.scan;
+            }
+        }
+
+        if (!hasSuitableScan)
+        {
+            market.scan = new FeedScan(context, publisher, byMarketId);
+            if (market.scan.open(market.fromSequence()))
+            {
+                catchUps.add(market.scan);
+            }
+        }
+    }
+
+    /** The shortest catch-up comes first, because a long one fills the stream. */
+    private boolean pollCatchUps(final long nowNs)
+    {
         if (!live.isOpen())
         {
-            hasWaitingMarkets = true; // That scan has failed, and must be opened again.
+            hasWaitingMarkets |= !catchUps.isEmpty(); // That scan has failed, and must be opened again.
             return false;
         }
 
-        final boolean hasMore = catchUp.poll(live.nextSequence(), nowNs);
-        if (catchUp.isOpen() && catchUp.nextSequence() >= live.nextSequence())
+        boolean hasMore = false;
+        for (int i = catchUps.size() - 1; i >= 0; i--)
         {
-            catchUp.passMarketsTo(live);
-            hasWaitingMarkets = true;
+            final FeedScan catchUp = catchUps.get(i);
+            hasMore |= catchUp.poll(live.nextSequence(), nowNs);
+            if (!catchUp.isOpen() || catchUp.nextSequence() >= live.nextSequence())
+            {
+                endCatchUp(i);
+            }
         }
 
         return hasMore;
     }
 
+    /** Ends a catch-up that has reached the live scan, or has no markets left. */
+    private void endCatchUp(final int index)
+    {
+        catchUps.remove(index).passMarketsTo(live);
+        hasWaitingMarkets = true;
+    }
+
+    private void closeScans()
+    {
+        live.close();
+        catchUps.forEach(FeedScan::close);
+        catchUps.clear();
+    }
+
     @Override
     public void close()
     {
-        live.close();
-        catchUp.close();
+        closeScans();
         publisher.close();
     }
 }
