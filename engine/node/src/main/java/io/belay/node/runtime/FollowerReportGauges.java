@@ -102,7 +102,7 @@ final class FollowerReportGauges
             return MarketFollower.UNKNOWN;
         }
 
-        // A new owner needs a few reports to learn when a follower was last current.
+        // A new owner needs a few reports before it judges a follower, which had no source during the failover.
         final long ownedNs = nowNs - ownedSinceNs;
         final long lagNs = Math.max(0, report.lagNs(committedPosition, nowNs));
 

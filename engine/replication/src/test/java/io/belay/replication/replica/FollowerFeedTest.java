@@ -103,21 +103,37 @@ class FollowerFeedTest
         final Feed feed = new Feed();
         feed.append(60_000);
         feed.commit();
-        for (int i = 0; subscribesLater && i < 4; i++)
-        {
-            feed.step();
-        }
+        feed.pass(subscribesLater ? 4 : 0);
 
         final ReplicaMarket current = feed.addMarketWithOneFrame();
-        for (int i = 0; i < 8; i++)
-        {
-            feed.step();
-        }
+        feed.pass(8);
 
         assertEquals(1, current.committedTxid());
         assertTrue(feed.follower.committedTxid() < 60_000, "the other market is still catching up");
         feed.catchUp();
         assertEquals(List.of(), feed.errors);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountTheLagAtANewOwnerFromTheFirstMissingEntry(final boolean isFollowerDown)
+    {
+        final Feed feed = new Feed();
+        feed.catchUp();
+        feed.pass(10);
+        feed.owner.market.sharedState.new OwnerAgentWriter().setOwned(false);
+        feed.isRunning = !isFollowerDown;
+        feed.isReceiving = false;
+        feed.pass(1_000);
+
+        feed.append(1);
+        feed.pass(100);
+        feed.owner.market.sharedState.new OwnerAgentWriter().setOwned(true);
+        feed.commit();
+        feed.pass(100);
+
+        final long steps = feed.report.lagNs(feed.owner.market.history.lastPosition(), feed.nowNs) / STEP_NS;
+        assertTrue(steps >= 200 && steps <= 208, () -> steps + " steps");
     }
 
     @Test
@@ -190,9 +206,11 @@ class FollowerFeedTest
         final ReplicaCore core =
             new ReplicaCore(BETA, new HistorySink(), new SharedMarketStates(), new TestReplica.RecordedOutput(), errors::add);
         final ReplicaMarket follower = core.add(MARKET, "BTC-USD", ALPHA);
+        final FollowerReport report = new FollowerReport(BETA, TIMING, 0);
         final FollowerFeedAgent agent;
         final FollowerClient client;
         final InboundStream received = streams.inbound("entries", 1, SourceListener.NONE);
+        boolean isRunning = true;
         boolean isReceiving = true;
         long nowNs;
 
@@ -205,7 +223,7 @@ class FollowerFeedTest
             agent = new FollowerFeedAgent(
                 ALPHA, owner.journal, TIMING, streams.inbound("status", 1, SourceListener.NONE), () -> nowNs, errors::add);
             agent.addPeer(BETA, entries);
-            agent.addMarket(MARKET, owner.market.sharedState, new FollowerReport(BETA, TIMING, nowNs));
+            agent.addMarket(MARKET, owner.market.sharedState, report);
 
             client = new FollowerClient(BETA, TIMING, new PausableStream(), () -> nowNs, errors::add);
             client.addPeer(status);
@@ -255,8 +273,19 @@ class FollowerFeedTest
         {
             nowNs += STEP_NS;
             agent.doWork();
-            client.doWork();
-            core.endOfPoll();
+            if (isRunning)
+            {
+                client.doWork();
+                core.endOfPoll();
+            }
+        }
+
+        void pass(final int steps)
+        {
+            for (int i = 0; i < steps; i++)
+            {
+                step();
+            }
         }
 
         void catchUp()

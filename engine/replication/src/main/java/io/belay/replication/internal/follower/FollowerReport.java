@@ -17,7 +17,10 @@ public final class FollowerReport
 
     private final int nodeId;
     private final long timeoutNs;
+    /** Advances only with reports to the live owner. */
     private final CaughtUpTime caughtUp;
+    /** Also advances before this node takes over, and while a silent node lacks nothing. */
+    private final CaughtUpTime lagStart;
     private volatile long position;
     private volatile long txid;
     private volatile long reportedNs;
@@ -36,6 +39,7 @@ public final class FollowerReport
         timeoutNs = timing.timeoutNs();
         reportedNs = nowNs;
         caughtUp = new CaughtUpTime(nowNs);
+        lagStart = new CaughtUpTime(nowNs);
     }
 
     /** @param committedPosition the position up to which this node has committed the market, or 0 if it is not the live owner. */
@@ -55,6 +59,15 @@ public final class FollowerReport
         txid = durableTxid;
         reportedNs = nowNs;
         state = newState;
+    }
+
+    /** Compares the last report with the end of the local log, whatever this node's role is. */
+    public void sampleLag(final long localPosition, final long nowNs)
+    {
+        if (localPosition > 0 && hasReported())
+        {
+            lagStart.sample(position, localPosition, nowNs);
+        }
     }
 
     public int nodeId()
@@ -110,11 +123,11 @@ public final class FollowerReport
 
     /**
      * Returns an upper bound for the age of the oldest committed entry that the node lacks. It exceeds the true age by up to two
-     * status intervals and a round trip. Only the owner knows it.
+     * status intervals and a round trip. An entry of an earlier owner counts from when this node stored it.
      */
     public long lagNs(final long committedPosition, final long nowNs)
     {
-        return hasReported() && position >= committedPosition ? 0 : caughtUp.ageNs(nowNs);
+        return hasReported() && position >= committedPosition ? 0 : lagStart.ageNs(nowNs);
     }
 
     /** Returns whether the node could become the standby, as far as its report shows. */

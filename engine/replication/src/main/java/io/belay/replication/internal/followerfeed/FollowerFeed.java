@@ -41,12 +41,15 @@ final class FollowerFeed implements AutoCloseable
     private boolean hasWaitingMarkets;
     /** The time at which a market was last found to be streaming. */
     private long activeNs;
+    /** The time of the last status, or of the last sample of the lag in place of one. */
+    private long sampledNs;
 
     FollowerFeed(final FeedContext context, final int nodeId, final OutboundStream stream, final long nowNs)
     {
         this.context = context;
         this.nodeId = nodeId;
         activeNs = nowNs;
+        sampledNs = nowNs;
         publisher = new FeedPublisher(context.nodeId(), stream);
         live = new FeedScan(context, publisher, byMarketId);
     }
@@ -70,6 +73,7 @@ final class FollowerFeed implements AutoCloseable
 
     void onStatus(final FollowerStatusDecoder status, final long nowNs)
     {
+        sampledNs = nowNs;
         for (final FollowerStatusDecoder.MarketsDecoder element : status.markets())
         {
             final MarketFeed market = byMarketId.get(element.marketId());
@@ -98,6 +102,7 @@ final class FollowerFeed implements AutoCloseable
     /** Returns whether more entries could be sent at once. */
     boolean doWork(final long nowNs)
     {
+        sampleLagIfSilent(nowNs);
         if (live.isOpen() && nowNs - activeNs > context.timing().timeoutNs())
         {
             markets.forEach(MarketFeed::end);
@@ -119,6 +124,19 @@ final class FollowerFeed implements AutoCloseable
         final boolean isCatchUpBehind = pollCatchUps(nowNs);
 
         return publisher.flush() && (isLiveBehind || isCatchUpBehind);
+    }
+
+    /** A follower that is down lags only from a market's next entry on. */
+    private void sampleLagIfSilent(final long nowNs)
+    {
+        if (nowNs - sampledNs >= 2 * context.timing().statusIntervalNs())
+        {
+            sampledNs = nowNs;
+            for (int i = 0; i < markets.size(); i++)
+            {
+                markets.get(i).sampleLag(nowNs);
+            }
+        }
     }
 
     private boolean sendResponses()

@@ -106,6 +106,7 @@ final class MarketFeed
         final long committed = sharedState.watermarks().committedPosition();
         final EpochChain current = sharedState.chain();
         report.update(status.state(), status.durablePosition(), status.durableTxid(), committed, nowNs);
+        sampleLag(nowNs);
         queue.shrink();
         if (!sharedState.isOwned() || report.nodeId() == sharedState.replicaNodeId())
         {
@@ -135,6 +136,12 @@ final class MarketFeed
         }
 
         return true;
+    }
+
+    void sampleLag(final long nowNs)
+    {
+        final long committed = sharedState.watermarks().committedPosition();
+        report.sampleLag(committed > 0 ? committed : sharedState.durablePosition(), nowNs);
     }
 
     private static boolean wantsEntries(final FollowerState state)
