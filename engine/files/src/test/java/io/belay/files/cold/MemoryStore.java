@@ -23,6 +23,7 @@ public final class MemoryStore implements SegmentStore
     public final List<String> written = new ArrayList<>();
     private BooleanSupplier fails = () -> false;
     private NavigableMap<String, byte[]> listed = objects;
+    private Runnable beforeNextRead;
     private int callCount;
     private boolean refusesDeletes;
 
@@ -36,6 +37,12 @@ public final class MemoryStore implements SegmentStore
     public void freezeListings(final boolean isFrozen)
     {
         listed = isFrozen ? new TreeMap<>(objects) : objects;
+    }
+
+    /** Runs an action once, between a caller's listing and its read. */
+    void beforeNextRead(final Runnable action)
+    {
+        beforeNextRead = action;
     }
 
     void refuseDeletes()
@@ -95,6 +102,13 @@ public final class MemoryStore implements SegmentStore
     public InputStream open(final String name, final long offset, final long length) throws IOException
     {
         mayFail();
+        final Runnable action = beforeNextRead;
+        beforeNextRead = null;
+        if (null != action)
+        {
+            action.run();
+        }
+
         final byte[] bytes = objects.get(name);
         if (null == bytes)
         {

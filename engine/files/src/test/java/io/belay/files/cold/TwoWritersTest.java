@@ -1,17 +1,22 @@
 package io.belay.files.cold;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Covers what the simulator does not: snapshots and pruning, with two writers that die and an unreliable object store. */
 class TwoWritersTest extends ColdRig
@@ -54,6 +59,49 @@ class TwoWritersTest extends ColdRig
         write(node);
         storedTo = node.last();
         assertKept(node);
+    }
+
+    /** A standby and a follower have the same delay, so they prune at the same moment. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldListAgainWhenAnotherWriterPrunesFirst(final boolean isPlainStream) throws IOException
+    {
+        config = isPlainStream ?
+            new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 1, 30_000, Set.of(MarketHistoryFixture.MARKET)) :
+            new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 1, 0);
+        final MarketHistoryFixture node = MarketHistoryFixture.of(70).snapshot();
+        final ColdMarketWriter first = flush(resume(node), node);
+        final ColdMarketWriter second = flush(resume(node), node);
+        node.to(140).snapshot();
+
+        store.beforeNextRead(() -> assertDoesNotThrow(() -> flush(first, node)));
+        runSeconds(121, null, feed(second, node));
+
+        assertEquals(List.of(node.last(), node.last()), List.of(first.storedPosition(), second.storedPosition()));
+        assertKept(node);
+    }
+
+    @Test
+    void shouldResumeWhileAnotherWriterMerges() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
+        final ColdMarketWriter first = flush(resume(node), node);
+        node.to(12);
+
+        store.beforeNextRead(() -> assertDoesNotThrow(() -> flush(first, node)));
+
+        assertEquals(12, resume(node).storedPosition());
+    }
+
+    @Test
+    void shouldReportAMissingObjectThatStaysListed() throws IOException
+    {
+        final MarketHistoryFixture node = MarketHistoryFixture.of(4);
+        write(node);
+        store.freezeListings(true);
+        store.objects.remove(object("1-4.rest"));
+
+        assertThrows(NoSuchFileException.class, () -> resume(node));
     }
 
     private void work(final int which, final MarketHistoryFixture node, final Random random) throws IOException
