@@ -1119,7 +1119,7 @@ final class PlantedFaults
         fault("supersede-an-established-epoch-as-a-follower", "R6: a follower supersedes no established epoch",
             Scenario.FOLLOWER_HAS_A_LOST_EPOCH, 1,
             edit("FollowerLog", "!market.maySupersedeAfter(commonPosition, commonTxid);",
-                "commonTxid < history.lastTxid() && precedesForcedPromotion();")),
+                "commonTxid < history.lastTxid() && market.precedesForcedPromotion();")),
         fault("acknowledge-below-the-minimum-w", "the minimum W holds back outcomes", Scenario.ALONE_BELOW_THE_MINIMUM_W, 1,
             edit("TermStateMachine", "setBelowMinimumW(market.isBelowMinimumW())", "setBelowMinimumW(false)"),
             edit("Quorum", "        if (isEstablished)\n", "        if (!isEstablished && w < wMin)\n        {\n" +

@@ -2,7 +2,6 @@ package io.belay.replication.replica;
 
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EntryOrder;
-import io.belay.journal.EpochAllocator;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.replication.FrameSink;
@@ -174,12 +173,6 @@ final class FollowerLog
         return chain.hasTrimmed(epoch, position) || (epoch == chain.epochAt(position) &&
             (Entry.EPOCH_START != Entry.templateId(buffer, offset) ||
             Entry.firstWord(buffer, offset) == chain.ownerJournalId(chain.indexOf(epoch))));
-    }
-
-    /** Returns whether the owner's epoch results from a forced promotion that the local log lacks. */
-    boolean precedesForcedPromotion()
-    {
-        return EpochAllocator.isForcedStep(history.lastEpoch(), market.sessionEpoch);
     }
 
     /** Supersedes the entries after a common point, unless they may have been acknowledged and no operator accepts the loss. */

@@ -138,7 +138,7 @@ final class FollowerMarket implements FollowerSubscription
     /** Returns whether a snapshot may replace the entries after a common point. They may have preceded a forced promotion. */
     boolean prepareRebase(final long common, final long commonTxid)
     {
-        return !progress.isFollower() || common == market.history.lastPosition() || !log.precedesForcedPromotion() ||
+        return !progress.isFollower() || common == market.history.lastPosition() || !market.precedesForcedPromotion() ||
             supersedeAfter(common, commonTxid);
     }
 

@@ -226,13 +226,19 @@ public final class ReplicaMarket
         confirmedCommittedTxid = Math.min(confirmedCommittedTxid, txid);
     }
 
+    /** Returns whether the owner's epoch results from a forced promotion that the local log lacks. */
+    boolean precedesForcedPromotion()
+    {
+        return EpochAllocator.isForcedStep(history.lastEpoch(), sessionEpoch);
+    }
+
     /**
      * Returns whether the entries after a common point may be superseded: they must include no frame that is known to be
      * committed, and no established epoch.
      */
     boolean maySupersedeAfter(final long commonPosition, final long commonTxid)
     {
-        if (null != follower && commonTxid < history.lastTxid() && EpochAllocator.isForcedStep(history.lastEpoch(), sessionEpoch))
+        if (null != follower && commonTxid < history.lastTxid() && precedesForcedPromotion())
         {
             return false; // The last frames before a forced promotion may have been acknowledged, although no entry says so.
         }
