@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.client.BelayClient;
@@ -139,9 +141,11 @@ class RemoteAccessTest
     void shouldReachOwnerThatIsReportedAfterConnecting()
     {
         final Map<String, String> reported = new HashMap<>(Map.of("gamma", "no address"));
+        final List<Throwable> errors = new CopyOnWriteArrayList<>();
+        reported.put(ALPHA, cluster.get("belay.node.alpha.clients"));
         try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
             BelayClient client = BelayClient.connect(context(lonely.aeronDirectoryName())
-                .remoteNode(ALPHA, cluster.get("belay.node.alpha.clients")).reportedNodes(() -> reported));
+                .remote(true).reportedNodes(() -> reported).errorHandler(errors::add));
             BelayClient local = BelayClient.connect(context(cluster.machine(ALPHA).aeronDirectory())))
         {
             final Market market = client.market(MOVED);
@@ -152,6 +156,7 @@ class RemoteAccessTest
 
             reported.put(BETA, cluster.get("belay.node.beta.clients"));
             appendDurably(client.market(MOVED), 10);
+            assertEquals(1, errors.stream().filter((error) -> error.toString().contains("invalid address 'no address'")).count());
         }
     }
 

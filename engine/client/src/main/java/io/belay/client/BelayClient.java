@@ -292,7 +292,7 @@ public final class BelayClient implements AutoCloseable
                 settings.errorHandler));
             settings.idleStrategy = usesNodeIdleStrategy ? local.idleStrategy(settings.idleStrategy) : settings.idleStrategy;
             timeoutNs = settings.connectTimeoutNs - local.driverWaitNs();
-            nodes = new ReachableNodes(local, settings.remoteNodes, settings.reportedNodes);
+            nodes = new ReachableNodes(local, settings.remoteNodes, settings.reportedNodes, settings.errorHandler);
             clientCore = new ClientCore(settings, clock, nodes);
         }
         catch (final NodeNotFoundException ex)
@@ -839,7 +839,8 @@ public final class BelayClient implements AutoCloseable
          * thread that uses it, when it connects or searches for an owner, so the supplier must not block.
          *
          * @param endpoints returns the current {@code host:port} of each node by name. They replace those of
-         *                  {@link #remoteNode}; an entry of another form is ignored. By default there are none.
+         *                  {@link #remoteNode}. An entry of another form is skipped, and reported once to the
+         *                  {@link #errorHandler}. By default there are none.
          * @return this context.
          */
         public Context reportedNodes(final Supplier<Map<String, String>> endpoints)

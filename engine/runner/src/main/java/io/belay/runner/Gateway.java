@@ -216,7 +216,7 @@ public final class Gateway implements AutoCloseable
             aeron, config.name.isEmpty() ? "gateway-" + ProcessHandle.current().pid() : config.name, cycle.primaryNode());
         if (!config.replicas.isEmpty() && !cycle.nodeAddresses().isEmpty())
         {
-            cycle.nodeAddresses().forEach(client.remote(true).reportedNodes(cycle::nodeAddresses)::remoteNode);
+            client.remote(true).reportedNodes(cycle::nodeAddresses);
         }
 
         return new ClientLogAppender.Target(client, config.market);

@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 
 import io.aeron.exceptions.AeronException;
 import io.belay.transport.internal.DatagramSize;
+import org.agrona.ErrorHandler;
+import org.agrona.LangUtil;
 
 /**
  * The nodes on this machine, plus the remote nodes that are either configured or advertised by local nodes. An advertised remote
@@ -21,6 +23,8 @@ public final class ReachableNodes implements Nodes
     private final DriverNodes local;
     private final Map<String, RemoteEntry> remoteEntries = new TreeMap<>();
     private final Supplier<Map<String, String>> reported;
+    private final Map<String, String> lastReported = new TreeMap<>();
+    private final ErrorHandler errorHandler;
     private long entryCount;
 
     /** A node on another machine. It has no local counter, so it is given a negative registration id. */
@@ -36,7 +40,7 @@ public final class ReachableNodes implements Nodes
      */
     public ReachableNodes(final DriverNodes local, final Map<String, String> configured)
     {
-        this(local, configured, Map::of);
+        this(local, configured, Map::of, LangUtil::rethrowUnchecked);
     }
 
     /**
@@ -45,12 +49,17 @@ public final class ReachableNodes implements Nodes
      * @param local the nodes on this machine; closed with this object.
      * @param configured the configured endpoints of remote nodes by name. They take precedence over advertised endpoints.
      * @param reported returns the endpoints that a service currently reports, which may include nodes that were added later.
+     * @param errorHandler is told once of each reported endpoint that is invalid.
      */
     public ReachableNodes(
-        final DriverNodes local, final Map<String, String> configured, final Supplier<Map<String, String>> reported)
+        final DriverNodes local,
+        final Map<String, String> configured,
+        final Supplier<Map<String, String>> reported,
+        final ErrorHandler errorHandler)
     {
         this.local = local;
         this.reported = reported;
+        this.errorHandler = errorHandler;
         configured.forEach((name, endpoint) -> put(name, endpoint, true));
         addAdvertisedNodes();
     }
@@ -63,16 +72,25 @@ public final class ReachableNodes implements Nodes
             isConfigured));
     }
 
+    private void onReported(final String name, final String endpoint)
+    {
+        final boolean isNew = !endpoint.equals(lastReported.put(name, endpoint));
+        final boolean isValid = HostAddress.isEndpoint(endpoint);
+        final RemoteEntry known = remoteEntries.get(name);
+        if (!isValid && isNew)
+        {
+            errorHandler.onError(new IllegalArgumentException("node '" + name + "' is reported with the invalid address '" +
+                endpoint + "', which is ignored: specify host and port, as in 10.0.0.7:20125"));
+        }
+        else if (isValid && (null == known || !known.endpoint.equals(endpoint)))
+        {
+            put(name, endpoint, true);
+        }
+    }
+
     private void addAdvertisedNodes()
     {
-        reported.get().forEach((name, endpoint) ->
-        {
-            final RemoteEntry known = remoteEntries.get(name);
-            if (HostAddress.isEndpoint(endpoint) && (null == known || !known.endpoint.equals(endpoint)))
-            {
-                put(name, endpoint, true);
-            }
-        });
+        reported.get().forEach(this::onReported);
         for (final RemoteNode advertised : local.remoteNodes())
         {
             final RemoteEntry known = remoteEntries.get(advertised.name());

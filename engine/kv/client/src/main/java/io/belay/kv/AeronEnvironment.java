@@ -163,7 +163,7 @@ final class AeronEnvironment implements ClientEnvironment
             .connectTimeoutNs(Math.min(NODE_TIMEOUT_NS, context.timeoutNs))
             .outcomeTimeoutNs(context.timeoutNs).node(replicas.lastStatus().node()).errorHandler(context.errorHandler);
 
-        return !context.isRemote ? client : NodeAddresses.addRemoteNodes(replicas.nodes(), client)
+        return !context.isRemote ? client : client.remote(!NodeAddresses.appendEndpoints(replicas.nodes()).isEmpty())
             .reportedNodes(() -> NodeAddresses.appendEndpoints(replicas.nodes()));
     }
 
