@@ -4,9 +4,11 @@ import io.belay.wire.MarketId;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.internal.machine.LocalMachine.Readiness;
+import io.belay.sbe.client.Command;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
@@ -17,6 +19,8 @@ import static io.belay.replication.TestNodes.DELTA;
 import static io.belay.replication.TestNodes.GAMMA;
 import static io.belay.replication.TestNodes.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The two markets of a state machine choose the same follower as their standby, and one that has a ready replica. */
 class MachineFollowersTest
@@ -69,6 +73,36 @@ class MachineFollowersTest
         nodes.pass(14 * SECOND_NS);
 
         assertPair(ALPHA, BETA);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"commands, start a replica", "outputs, command market commands"})
+    void shouldWarnOfAnAssignmentThatWillBeUndone(final String market, final String remedy)
+    {
+        final String answer = assign(market, DELTA);
+        assertTrue(answer.contains("will replace this standby") && answer.contains(remedy), answer);
+
+        nodes.pass(7 * SECOND_NS);
+        assertEquals(BETA, nodes.node(ALPHA).view(market).partnerNodeId());
+    }
+
+    @Test
+    void shouldNotWarnOfAnAssignmentThatLasts()
+    {
+        final String answer = assign(COMMANDS, GAMMA);
+        assertFalse(answer.contains("will replace"), answer);
+
+        nodes.pass(7 * SECOND_NS);
+        assertPair(ALPHA, GAMMA);
+    }
+
+    private String assign(final String market, final int nodeId)
+    {
+        addMarket(OUTPUTS, ALPHA, BETA);
+        start(BETA, GAMMA);
+        nodes.pass(SECOND_NS);
+
+        return nodes.node(ALPHA).command(Command.ASSIGN, market, nodeId);
     }
 
     private void addMarket(final String name, final int ownerNodeId, final int standbyNodeId)

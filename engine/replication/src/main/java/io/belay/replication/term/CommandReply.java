@@ -23,6 +23,7 @@ final class CommandReply
     private final MultiMarketCommand group;
     private String command = "";
     private Caller caller = Caller.UNKNOWN;
+    private String warning = "";
     private CommandCode code;
     private String text;
     private long marketId;
@@ -75,10 +76,16 @@ final class CommandReply
         return new CommandReply(node, nodes, new ArrayList<>(), session, correlationId, null).describedAs(command, caller);
     }
 
+    /** Sets a text that is added to the reply if the change succeeds. */
+    void warnIfDone(final String message)
+    {
+        warning = message;
+    }
+
     /** Completes the reply: the change succeeded. */
     void done(final OwnerMarket market, final String remark)
     {
-        complete(CommandCode.DONE, market, remark);
+        complete(CommandCode.DONE, market, remark + (remark.isEmpty() || warning.isEmpty() ? "" : "; ") + warning);
     }
 
     /** Completes the reply: the change was rejected without being made. */

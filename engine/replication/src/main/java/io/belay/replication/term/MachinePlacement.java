@@ -16,6 +16,10 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
  * Keeps the markets of a state machine together, and with a ready replica. Nodes tell each other at every heartbeat whether their
@@ -292,6 +296,35 @@ final class MachinePlacement
         return market.definition.changesAutomatically() && market.isOwner() && OwnerState.LIVE == market.state() &&
             2 == market.w() && nodeId != market.standbyNodeId() && null != market.sharedState().followerReport(nodeId) &&
             nodes.isAtLocalSite(nodeId) && nodes.isAtLocalSite(market.standbyNodeId());
+    }
+
+    /** Tells an operator why {@link #alignStandbys} would replace a new standby. Returns an empty string if it would not. */
+    String assignmentWarning(final OwnerMarket market, final int standbyId)
+    {
+        if (MarketDefinition.NOBODY == standbyId || !market.definition.changesAutomatically() || !nodes.isAtLocalSite(standbyId))
+        {
+            return "";
+        }
+
+        final IntPredicate mayReplace = (nodeId) ->
+            nodeId != standbyId && null != market.sharedState().followerReport(nodeId) && nodes.isAtLocalSite(nodeId);
+        final String warning = "the owner will replace this standby again, after " + NANOSECONDS.toSeconds(SWAP_AFTER_NS) +
+            " s at the earliest, unless you ";
+        for (final Machine machine : machines)
+        {
+            if (market == machine.commands && Readiness.NOT_READY == machine.at(standbyId) &&
+                IntStream.of(peerIds).filter(mayReplace).anyMatch(machine::isReadyAt))
+            {
+                return warning + "start a replica of the state machine beside it";
+            }
+
+            if (market == machine.outputs && market == partnerOf(machine.commands) && mayReplace.test(standbyForOutputs(machine)))
+            {
+                return warning + "also assign it to the state machine's command market " + machine.commands.name();
+            }
+        }
+
+        return "";
     }
 
     private static boolean isSwapQuick(final OwnerMarket market, final int nodeId)

@@ -264,6 +264,7 @@ public final class OperatorCommands
     {
         final boolean isRemoval = nodeName.isEmpty();
         final int nodeId = isRemoval ? MarketDefinition.NOBODY : nodes.idOf(nodeName);
+        reply.warnIfDone(markets.machines.assignmentWarning(market, nodeId));
         if (!market.isOwner())
         {
             reply.refused(market, notOwner(market));
