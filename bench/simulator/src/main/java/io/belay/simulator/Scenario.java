@@ -115,6 +115,8 @@ enum Scenario
     SITE_PROMOTED_AND_OLD_SITE_RETURNS(Mix.FOLLOWERS_SITES, (script) -> script.sites().promoteAndReturn()),
     /** FENCED: a site is lost during a switch, and its follower is to be promoted while the standby responds. */
     SITE_PROMOTED_BESIDE_THE_STANDBY(Mix.FOLLOWERS_SITES, (script) -> script.sites().promoteBesideTheStandby()),
+    /** GOES_ON: the truncation for a site promotion leaves a follower ahead that responds late. */
+    SITE_PROMOTED_BESIDE_A_SLOW_FOLLOWER(Mix.FOLLOWERS_SITES, (script) -> script.sites().promoteBesideASlowFollower()),
     /** FOLLOWED: a site promotion is killed after its truncation, and the old site returns. */
     SITE_PROMOTION_KILLED_HALF_WAY(Mix.FOLLOWERS_SITES, (script) -> script.sites().truncateAndFollowAgain()),
     /** S1: a rejoin fails because the owner is lost, which then returns. */

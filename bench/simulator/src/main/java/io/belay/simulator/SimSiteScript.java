@@ -91,7 +91,7 @@ final class SimSiteScript
         loseOldSite();
         expect("DONE", "", truncate(gamma, end));
         // Delta is ahead now, but it does not answer in time.
-        delta.pause(SWAP_NS + 2 * SimNode.HEARTBEAT_NS);
+        delta.pause(SILENCE_NS);
         expect("DONE", "", run(gamma, Command.SITE_PROMOTE, true));
         expect("DONE", "no market needs", run(gamma, Command.SITE_PROMOTE, true));
         steps.append(gamma, 1);
@@ -108,6 +108,20 @@ final class SimSiteScript
         completeSwitch(alpha, beta);
         Property.S3.checkEqual(endTxid + 1, steps.history(alpha).lastTxid(), () -> "the last txid after the switch back");
         steps.append(alpha, 1);
+    }
+
+    void promoteBesideASlowFollower()
+    {
+        final String end = endOfLog(gamma);
+        steps.append(alpha, 3);
+        awaitRemoteSite();
+        loseOldSite();
+        expect("DONE", "", truncate(gamma, end));
+
+        delta.pause(7 * SimNode.HEARTBEAT_NS);
+        expect("DONE", "this node owns", run(gamma, Command.SITE_PROMOTE, true));
+        steps.awaitPair(gamma, delta, LONG_NS);
+        steps.append(gamma, 1);
     }
 
     void promoteBesideTheStandby()

@@ -1,5 +1,7 @@
 package io.belay.replication.term;
 
+import java.util.function.LongConsumer;
+
 import io.belay.journal.EpochChain;
 import io.belay.replication.internal.follower.FollowerProgress.LogEnd;
 import io.belay.replication.log.OperatorCommand;
@@ -13,15 +15,22 @@ final class FollowerTruncation implements SiteChange
     private final OwnerMarket market;
     private final int nodeId;
     private final CommandReply reply;
+    private final LongConsumer onTruncated;
     private final long deadlineNs;
     /** Null if the request is malformed. */
     private final LogEnd end;
     private boolean isRequested;
 
-    FollowerTruncation(final OwnerMarket market, final OwnerNode node, final CommandReply reply, final OperatorCommand request)
+    FollowerTruncation(
+        final OwnerMarket market,
+        final OwnerNode node,
+        final CommandReply reply,
+        final OperatorCommand request,
+        final LongConsumer onTruncated)
     {
         this.market = market;
         this.reply = reply;
+        this.onTruncated = onTruncated;
         nodeId = node.id();
         deadlineNs = node.nanoTime() + TIMEOUT_NS;
         final String[] numbers = request.nodeName().split(":", -1);
@@ -39,6 +48,7 @@ final class FollowerTruncation implements SiteChange
 
         if (market.sharedState().durablePosition() == end.position() && market.sharedState().durableTxid() == end.txid())
         {
+            onTruncated.accept(end.position());
             reply.done(market, "the log ends at txid " + end.txid());
         }
         else if (nowNs - deadlineNs >= 0)

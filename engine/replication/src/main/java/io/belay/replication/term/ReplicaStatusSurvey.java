@@ -21,7 +21,7 @@ final class ReplicaStatusSurvey
     private final long requestId;
     private final int[] otherNodeIds;
     private final Int2ObjectHashMap<PeerReplicaStatus> responses = new Int2ObjectHashMap<>();
-    private final long deadlineNs;
+    private long deadlineNs;
     private long nextRequestNs;
 
     ReplicaStatusSurvey(final MarketOwnership market, final OwnerNode node, final PeerNodes nodes)
@@ -46,6 +46,12 @@ final class ReplicaStatusSurvey
         }
 
         return isComplete;
+    }
+
+    /** Postpones the timeout for long enough to repeat the requests. */
+    void extend(final long nowNs)
+    {
+        deadlineNs = nowNs + Math.max(deadlineNs - nowNs, RETRY_NS);
     }
 
     void onResponse(final long respondedId, final PeerReplicaStatus peerReplicaStatus)

@@ -1,7 +1,9 @@
 package io.belay.replication.term;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.function.Supplier;
 
@@ -25,6 +27,7 @@ final class SiteCommands
     private final List<OwnerMarket> markets;
     private final MachinePlacement machines;
     private final Queue<Supplier<SiteChange>> queued = new ArrayDeque<>();
+    private final Map<OwnerMarket, Long> truncatedPositions = new HashMap<>();
     private SiteChange current;
     private long stepNs;
 
@@ -65,12 +68,20 @@ final class SiteCommands
         {
             queued.add(() -> switch (request.type())
             {
-                case SITE_PROMOTE -> new SitePromotion(members, node, nodes, reply, request.isLossAccepted());
-                case TRUNCATE -> new FollowerTruncation(market, node, reply, request);
+                case SITE_PROMOTE -> new SitePromotion(members, node, nodes, reply, request.isLossAccepted(), hasTruncatedLog());
+                case TRUNCATE ->
+                    new FollowerTruncation(market, node, reply, request, (position) -> truncatedPositions.put(market, position));
                 case REJOIN -> new Rejoin(members, node, reply, request.isLossAccepted());
                 default -> new SiteSwitch(members, node, nodes, machines, reply, Command.SITE_SWITCH != request.type());
             });
         }
+    }
+
+    /** Returns whether a log has received nothing since it was truncated. */
+    private boolean hasTruncatedLog()
+    {
+        return truncatedPositions.entrySet().stream()
+            .anyMatch((each) -> each.getKey().sharedState().durablePosition() == each.getValue());
     }
 
     void step()

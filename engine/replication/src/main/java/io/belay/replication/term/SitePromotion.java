@@ -21,6 +21,7 @@ import io.belay.sbe.wal.Claim;
 final class SitePromotion implements SiteChange
 {
     private static final long PROGRESS_TIMEOUT_NS = 10_000_000_000L;
+    private static final long LOCAL_RESPONSE_TIMEOUT_NS = 5_000_000_000L;
 
     private final OwnerNode node;
     private final PeerNodes nodes;
@@ -28,7 +29,7 @@ final class SitePromotion implements SiteChange
     private final boolean isLossAccepted;
     private final Map<OwnerMarket, ReplicaStatusSurvey> surveys = new LinkedHashMap<>();
     private final List<OwnerMarket> joining = new ArrayList<>();
-    /** Whether this node already owns markets, as it does after an interrupted promotion. */
+    /** Whether this node has truncated a log or owns a market. Another follower is then ahead, but no better choice. */
     private final boolean hasBegun;
     private final long positionsAtStart;
     private String remarks = "";
@@ -40,16 +41,18 @@ final class SitePromotion implements SiteChange
         final OwnerNode node,
         final PeerNodes nodes,
         final CommandReply reply,
-        final boolean isLossAccepted)
+        final boolean isLossAccepted,
+        final boolean hasTruncated)
     {
         this.node = node;
         this.nodes = nodes;
         this.reply = reply;
         this.isLossAccepted = isLossAccepted;
-        hasBegun = markets.stream().anyMatch(OwnerMarket::isOwnerByEpoch);
+        hasBegun = hasTruncated || markets.stream().anyMatch(OwnerMarket::isOwnerByEpoch);
         markets.stream().filter((market) -> !nodes.isAtLocalSite(market.lastKnownOwnerNodeId()))
             .forEach((market) -> surveys.put(market, new ReplicaStatusSurvey(market, node, nodes)));
         positionsAtStart = positions();
+        deadlineNs = node.nanoTime() + LOCAL_RESPONSE_TIMEOUT_NS;
     }
 
     private long positions()
@@ -72,6 +75,11 @@ final class SitePromotion implements SiteChange
         if (isClaimed)
         {
             return awaitStandbys(nowNs);
+        }
+
+        if (nowNs - deadlineNs < 0)
+        {
+            surveys.keySet().stream().filter(this::awaitsLocalPeer).forEach((market) -> surveys.get(market).extend(nowNs));
         }
 
         if (surveys.values().stream().filter((survey) -> survey.isComplete(nowNs)).count() < surveys.size())
@@ -98,6 +106,13 @@ final class SitePromotion implements SiteChange
         deadlineNs = nowNs + PROGRESS_TIMEOUT_NS;
 
         return false;
+    }
+
+    /** A node that is only slow may have more frames, and is needed as the standby. */
+    private boolean awaitsLocalPeer(final OwnerMarket market)
+    {
+        return SiteCommands.localPeers(market, node, nodes).stream()
+            .anyMatch((nodeId) -> null == surveys.get(market).statusOf(nodeId) && market.selector.isAvailable(nodeId));
     }
 
     private String refusal()
