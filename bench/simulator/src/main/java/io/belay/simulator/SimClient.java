@@ -223,6 +223,16 @@ final class SimClient
     /** @param marketId 0 for all markets. */
     void command(final Command command, final long marketId, final String argument, final boolean isLossAccepted)
     {
+        command(command, marketId, argument, isLossAccepted, false);
+    }
+
+    void command(
+        final Command command,
+        final long marketId,
+        final String argument,
+        final boolean isLossAccepted,
+        final boolean isWipeConfirmed)
+    {
         final CommandRequestEncoder request = new CommandRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, header)
             .clientSession(sessionId)
@@ -230,7 +240,7 @@ final class SimClient
             .marketId(marketId)
             .command(command)
             .lossAccepted(isLossAccepted ? BooleanType.T : BooleanType.F)
-            .vouched(BooleanType.F)
+            .vouched(isWipeConfirmed ? BooleanType.T : BooleanType.F)
             .nodeName(argument);
         requests.offer(buffer, 0, request.limit());
     }

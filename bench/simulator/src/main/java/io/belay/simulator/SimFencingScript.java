@@ -168,6 +168,29 @@ final class SimFencingScript
         checkAccepts(isBetaHigher ? beta : gamma);
     }
 
+    void continueAtAReplacedOwner()
+    {
+        world.acceptLoss();
+        world.kill(alpha);
+        command(beta, Command.PROMOTE, beta, false);
+        command(beta, Command.ASSIGN, gamma, false);
+        command(beta, Command.HANDOVER, gamma, false);
+        command(gamma, Command.ASSIGN, delta, false);
+        checkAccepts(gamma);
+
+        world.kill(beta);
+        script.endSources();
+        alpha.start();
+        cutSites();
+        script.settle();
+        script.addReadyClient(alpha).command(Command.ASSIGN, market.marketId(), "", true, true);
+        script.settle();
+        checkAccepts(alpha);
+        meet();
+        checkFenced(gamma, delta);
+        checkAccepts(alpha);
+    }
+
     void returnWithEmptyDisks()
     {
         promoteInAPartition();

@@ -101,6 +101,8 @@ class ReplacedNodeTest extends ArbitratedPair
         final CommandRun forced = change("assign", ALPHA, "--standby", "none", "--old-disk-is-wiped", "--accept-loss");
         assertEquals(0, forced.code(), forced::toString);
         append(ALPHA, 1);
+
+        cluster.start(GAMMA).awaitState(BTC, "DIVERGED");
     }
 
     private CommandRun change(final String command, final String node, final String... options)

@@ -55,10 +55,13 @@ public record Term(
 
     /**
      * Returns a term at W=1 that releases an unreachable standby, because an operator has confirmed that its disk will be wiped.
+     *
+     * @param isForced whether the term is a forced promotion, which fences any nodes that have continued without this one.
      */
-    public static Term releaseWiped(final int partnerNodeId)
+    public static Term releaseWiped(final int partnerNodeId, final boolean isForced)
     {
-        return new Term(Claim.OWNS, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, false, true);
+        return new Term(
+            isForced ? Claim.FORCED : Claim.OWNS, 1, partnerNodeId, Alone.OWNER, MarketDefinition.NOBODY, isForced, true);
     }
 
     /** Returns the remote replica that counts towards the quorum, or {@link MarketDefinition#NOBODY} if W is 1. */

@@ -71,7 +71,8 @@ final class StandbyAssignment implements OwnerChange
         }
         else
         {
-            beginDegradedTerm(isWipeConfirmed && !holdsPermit(market) ? Term.releaseWiped(newNodeId) : degradedTerm(), nowNs);
+            beginDegradedTerm(isWipeConfirmed && !holdsPermit(market) ?
+                Term.releaseWiped(newNodeId, isLossAccepted && mayHaveUnknownSuccessor()) : degradedTerm(), nowNs);
         }
     }
 
@@ -151,6 +152,13 @@ final class StandbyAssignment implements OwnerChange
     private static boolean holdsPermit(final OwnerMarket market)
     {
         return market.log().chain().mayGoAlone(market.quorum.local().journalId);
+    }
+
+    /** A known successor is deposed only by a promotion, which first compares the logs of the nodes that respond. */
+    private boolean mayHaveUnknownSuccessor()
+    {
+        return market.sharedState().newestReportedEpoch() <= market.sharedState().newestEstablished() &&
+            !market.rules.mayBeginDegraded();
     }
 
     private Term degradedTerm()
