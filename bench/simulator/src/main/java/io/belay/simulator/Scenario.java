@@ -101,6 +101,8 @@ enum Scenario
     TWO_NODES_ARE_FORCED_AT_ONCE(Mix.FOUR_NODES, (script) -> script.fencing().forceTwoNodesAtOnce()),
     /** R22: a former owner continues with a wiped standby and an accepted loss, and then meets the pair that has replaced it. */
     REPLACED_OWNER_ACCEPTS_THE_LOSS(Mix.FOUR_NODES, (script) -> script.fencing().continueAtAReplacedOwner()),
+    /** R22: a pair meets a node that was promoted by force with an empty log. */
+    FORCED_ON_AN_EMPTY_NODE(Mix.FOUR_NODES, (script) -> script.fencing().meetALogOfUnknownOrigin()),
     /** R22: a pair meets the nodes of another cluster, which has had a forced promotion. */
     FORCED_IN_ANOTHER_CLUSTER(Mix.FOUR_NODES, (script) -> script.fencing().meetAnotherCluster()),
     /** R23: the old pair restarts, and the new site responds after 300 ms. */

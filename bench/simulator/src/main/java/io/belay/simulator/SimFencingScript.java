@@ -216,6 +216,17 @@ final class SimFencingScript
         checkAccepts(gamma);
     }
 
+    void meetALogOfUnknownOrigin()
+    {
+        world.acceptLoss();
+        cutSites();
+        command(gamma, Command.PROMOTE, gamma, true);
+        meet();
+        checkFenced(alpha, beta);
+        Property.FENCED.check(world.errors().stream().anyMatch((error) -> error.contains("does not identify its cluster")),
+            () -> "the unknown origin is not reported: " + world.errors());
+    }
+
     void promoteFollowerBesideAReplica()
     {
         enableFencing();

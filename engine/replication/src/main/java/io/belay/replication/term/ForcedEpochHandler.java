@@ -145,7 +145,9 @@ final class ForcedEpochHandler
         final long firstTxid = fence.firstDivergedTxid(sharedState.chain());
         final long lastTxid = sharedState.durableTxid();
         return fenced + ". This node keeps " + (firstTxid > lastTxid ? "epochs without frames" :
-            "txids " + firstTxid + " to " + lastTxid) + ", which that log lacks. Export any frames that you need. " +
+            "txids " + firstTxid + " to " + lastTxid) + ", which that log lacks. " + (0 != fence.originJournalId() ? "" :
+            "That log does not identify its cluster, so first make sure that its node belongs to this one. ") +
+            "Export any frames that you need. " +
             (market.definition.memberNodeIds().contains(node.id()) ? "Then 'belay rejoin --accept-loss' on this node" :
             "Then 'belay assign --node " + nodes.name(ownerNodeId) + " --market " + market.name() + " --standby " +
             nodes.name(node.id()) + " --accept-loss'") + " discards them";
