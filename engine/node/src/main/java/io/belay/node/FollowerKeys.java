@@ -4,14 +4,18 @@ import io.belay.node.NodeConfig.NodeAddress;
 import io.belay.replication.MarketDefinition;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Reads and validates the settings of followers and sites. */
 final class FollowerKeys
 {
     private static final String NONE = "none";
+    /** Shorter words, such as the codes of airports, are often similar on purpose. */
+    private static final int TYPO_WORD_LENGTH_MIN = 4;
 
     private FollowerKeys()
     {
@@ -69,7 +73,7 @@ final class FollowerKeys
 
     static String site(final Settings settings, final String node)
     {
-        final String key = "belay.node." + node + ".site";
+        final String key = siteKey(node);
         final String site = settings.text(key, "");
         if (!site.isEmpty() && !NodeConfig.isNodeName(site))
         {
@@ -77,6 +81,69 @@ final class FollowerKeys
         }
 
         return site;
+    }
+
+    private static String siteKey(final String node)
+    {
+        return "belay.node." + node + ".site";
+    }
+
+    /** Warns of a node that is alone at a site whose name resembles that of another site. */
+    static void checkSiteNames(final Settings settings, final Collection<NodeAddress> nodes)
+    {
+        for (final NodeAddress node : nodes)
+        {
+            if (!node.site().isEmpty() && 1 == nodes.stream().filter((other) -> other.site().equals(node.site())).count())
+            {
+                nodes.stream().filter((other) -> other.id() != node.id() && isMisspelling(node.site(), other.site())).findFirst()
+                    .ifPresent((other) -> settings.warn(siteKey(node.name()), "resembles the site '" + other.site() +
+                    "' of node " + other.name() + ", but counts as another site: if they are the same, correct the spelling"));
+            }
+        }
+    }
+
+    /** Names such as dc1 and dc2, or siteA and siteB, differ on purpose. */
+    private static boolean isMisspelling(final String site, final String otherSite)
+    {
+        final String[] words = wordsOf(site);
+        final String[] others = wordsOf(otherSite);
+        boolean isSimilar = words.length == others.length;
+        for (int i = 0; isSimilar && i < words.length; i++)
+        {
+            isSimilar = words[i].equals(others[i]) || isOneEditApart(words[i], others[i]);
+        }
+
+        return isSimilar || String.join("", words).equals(String.join("", others));
+    }
+
+    /** Splits at separators, before a capital that follows a small letter, and around each digit. */
+    private static String[] wordsOf(final String site)
+    {
+        return site.replaceAll("(?<=[a-z])(?=[A-Z])|(?=\\d)|(?<=\\d)", "-").toLowerCase(Locale.ROOT).split("[._-]+", 0);
+    }
+
+    /** An edit adds, removes or replaces a letter, or swaps two adjacent ones. */
+    private static boolean isOneEditApart(final String word, final String other)
+    {
+        final String longer = word.length() >= other.length() ? word : other;
+        final String shorter = word.length() >= other.length() ? other : word;
+        final int first = Arrays.mismatch(longer.toCharArray(), shorter.toCharArray());
+        final String rest = longer.substring(first + 1);
+        final String otherRest = shorter.substring(first);
+
+        return longer.length() >= TYPO_WORD_LENGTH_MIN && (rest.equals(otherRest) ||
+            (longer.length() == shorter.length() && (otherRest.endsWith(rest) ||
+            otherRest.equals(rest.substring(0, 1) + longer.charAt(first) + rest.substring(1)))));
+    }
+
+    static void checkSameSite(final Settings settings, final NodeAddress owner, final NodeAddress standby)
+    {
+        if (!owner.site().equals(standby.site()))
+        {
+            settings.warn(siteKey((standby.site().isEmpty() ? owner : standby).name()), "puts the owner " + owner.name() +
+                " and its standby " + standby.name() + " at different sites, so appends wait for the link, and a failover " +
+                "crosses it: correct belay.node.NAME.site, or choose a standby at the owner's site");
+        }
     }
 
     /** Warns if a market has followers, but none of them would replace a lost standby automatically. */

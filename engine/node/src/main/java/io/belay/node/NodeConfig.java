@@ -752,6 +752,7 @@ public record NodeConfig(
         }
 
         checkClients(settings, nodes.values());
+        FollowerKeys.checkSiteNames(settings, nodes.values());
 
         return nodes;
     }
@@ -874,6 +875,7 @@ public record NodeConfig(
             settings.durationNs(key(settings, name, FAILOVER_AFTER), isArbitrated ? "500ms" : "0s", 0, HOUR_NS),
             settings.durationNs(key(settings, name, REPLACE_AFTER), isArbitrated ? "10m" : "0s", 0, REPLACE_NS_MAX),
             members, FollowerKeys.wMin(settings, name, !members.isEmpty()));
+        FollowerKeys.checkSameSite(settings, nodes.get(owner), nodes.get(standby));
         FollowerKeys.checkReplacement(settings, nodes.values(), nodes.get(owner), market);
 
         return market;

@@ -555,7 +555,11 @@ public final class Settings
      */
     void warn(final String key, final String why)
     {
-        warningMessages.add(wrong(key, values.getOrDefault(key, aeron.get(key)).value(), why).getMessage());
+        final String message = wrong(key, values.getOrDefault(key, aeron.get(key)).value(), why).getMessage();
+        if (!warningMessages.contains(message))
+        {
+            warningMessages.add(message);
+        }
     }
 
     /**

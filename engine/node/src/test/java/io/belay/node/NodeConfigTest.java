@@ -436,6 +436,29 @@ class NodeConfigTest
             settings.warnings());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "dublin, Dublin, 1", "dublin, dubln, 1", "dublin, dublinn, 1", "dublin, dubiln, 1", "dublin, dublim, 1", "dc-1, DC1, 1",
+        "dublin, dublin, 0", "east, west, 0", "dc1, dc2, 0", "siteA, siteB, 0", "eu-west-1a, eu-west-1b, 0", "lhr, lhs, 0"})
+    void shouldWarnOfAMisspeltSite(final String site, final String otherSite, final int count)
+    {
+        final Settings settings = threeNodes().with("belay.node.alpha.site", site).with("belay.node.beta.site", site)
+            .with("belay.node.gamma.site", otherSite).settings();
+        NodeConfig.from(settings);
+        assertEquals(count, settings.warnings().size(), settings.warnings()::toString);
+        settings.warnings().forEach((warning) -> assertTrue(warning.contains("resembles the site '" + site + "'"), warning));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alpha", "beta"})
+    void shouldWarnOnceIfTheReplicasAreAtDifferentSites(final String node)
+    {
+        final Settings settings = threeNodes().with("belay.markets", "A,B").with("belay.node." + node + ".site", "x").settings();
+        NodeConfig.from(settings);
+        assertEquals(1, settings.warnings().size(), settings.warnings()::toString);
+        assertTrue(settings.warnings().get(0).contains("its standby beta at different sites"), settings.warnings()::toString);
+    }
+
     @Test
     void shouldWarnIfTheFollowersAreOnlyTheReplicas()
     {
