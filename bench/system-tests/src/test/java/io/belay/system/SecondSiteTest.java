@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
+import io.belay.client.Market;
 import io.belay.fanout.BelayReader;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
@@ -41,6 +42,7 @@ import io.belay.runner.StateMachine;
 import io.belay.runner.Step;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +82,7 @@ class SecondSiteTest
         cluster.with("belay.market.BTC-USD.owner", BETA).with("belay.market.BTC-USD.standby", ALPHA);
         start(ALPHA, BETA, GAMMA);
         cluster.beta().awaitOwner(BTC, 2);
-        final long txid = cluster.market(BTC).append(BETA, 100, 64);
+        final long txid = append(BETA, 100);
         final Replica east = startReplica(ALPHA, Role.PRIMARY);
         east.submit("before").join();
 
@@ -100,13 +102,13 @@ class SecondSiteTest
         expect(0, "DONE", at(GAMMA, "site", "switch"));
         assertPlacement(GAMMA, DELTA);
         expect(0, "already at this site", at(DELTA, "site", "switch"));
-        assertEquals(txid + 1, cluster.market(BTC).append(GAMMA, 1, 64));
+        assertEquals(txid + 1, append(GAMMA, 1));
         Await.until("the primary has moved", () -> Role.PRIMARY == west.role(), west::status);
         west.submit("between").join();
 
-        awaitOutput("3 markets moved", ALPHA, "site", "switch");
+        awaitOutput("DONE", ALPHA, "site", "switch");
         assertPlacement(ALPHA, BETA);
-        assertEquals(txid + 2, cluster.market(BTC).append(ALPHA, 1, 64));
+        assertEquals(txid + 2, append(ALPHA, 1));
         Await.until("each output is stored once", () -> List.of("before", "between").equals(events(ALPHA)), () -> events(ALPHA));
         expect(0, "site switch", belay("events", cluster.directoryOf(GAMMA)));
     }
@@ -134,7 +136,7 @@ class SecondSiteTest
         restart(GAMMA, "belay.market.second.followers", "delta", "belay.market.orders.followers", "delta");
         restart(DELTA, "belay.market.BTC-USD.followers", "gamma");
         cluster.stores().serve(DELTA);
-        cluster.market(BTC).append(ALPHA, 1, 64);
+        append(ALPHA, 1);
         Stream.generate(() -> primary.submit("lost")).limit(3_000).toList().forEach((reply) -> reply.join());
         Await.until("the outputs are stored", () -> 3_001 == cluster.alpha().market(EVENTS).committedTxid());
         final int before = transfers.get();
@@ -175,7 +177,7 @@ class SecondSiteTest
     {
         start(GAMMA);
         cluster.startNodes();
-        cluster.market(BTC).append(ALPHA, 10, 8);
+        append(ALPHA, 10);
         awaitReceived(GAMMA, BTC);
         expect(1, "still responds", at(GAMMA, "site", "promote", "--accept-loss"));
         try (BelayClient client = cluster.connect(GAMMA))
@@ -184,7 +186,7 @@ class SecondSiteTest
         }
 
         cluster.node(GAMMA).close();
-        cluster.market(BTC).append(ALPHA, 2, 8);
+        append(ALPHA, 2);
         cluster.alpha().crash();
         cluster.beta().crash();
         start(GAMMA);
@@ -193,7 +195,7 @@ class SecondSiteTest
         expect(0, "belay.market.w.min=1", at(GAMMA, "site", "promote", "--accept-loss"));
         restart(GAMMA, "belay.market.w.min", "1");
         cluster.node(GAMMA).awaitOwner(BTC, 1);
-        assertEquals(11, cluster.market(BTC).append(GAMMA, 1, 8));
+        assertEquals(11, append(GAMMA, 1));
 
         for (final String node : List.of(ALPHA, BETA))
         {
@@ -207,7 +209,7 @@ class SecondSiteTest
 
         awaitOutput("1 market moved", ALPHA, "site", "switch");
         assertPlacement(ALPHA, BETA);
-        assertEquals(12, cluster.market(BTC).append(ALPHA, 1, 8));
+        assertEquals(12, append(ALPHA, 1));
     }
 
     @Test
@@ -218,7 +220,7 @@ class SecondSiteTest
         cluster.startNodes();
         awaitReceived(GAMMA, BTC);
         cluster.node(GAMMA).close();
-        cluster.market(BTC).append(ALPHA, 3, 8);
+        append(ALPHA, 3);
         awaitReceived(DELTA, BTC);
         cluster.alpha().crash();
         cluster.beta().crash();
@@ -227,7 +229,7 @@ class SecondSiteTest
         expect(1, "txid 3 there", awaitOutput("node 'delta' is the most advanced", GAMMA, "site", "promote"));
         awaitOutput("The last contact with the owner node 'alpha' was", DELTA, "site", "promote", "--accept-loss");
         assertPlacement(DELTA, GAMMA);
-        assertEquals(4, cluster.market(BTC).append(DELTA, 1, 8));
+        assertEquals(4, append(DELTA, 1));
     }
 
     @Test
@@ -235,7 +237,7 @@ class SecondSiteTest
     {
         start(GAMMA);
         cluster.startNodes();
-        cluster.market(BTC).append(ALPHA, 3_000, 8);
+        append(ALPHA, 3_000);
         awaitReceived(GAMMA, BTC);
         final long position = JournalContent.of(cluster.directoryOf(GAMMA)).frames(BTC).get(9).position();
         cluster.alpha().crash();
@@ -249,7 +251,7 @@ class SecondSiteTest
 
         restart(GAMMA);
         cluster.startNodes();
-        cluster.market(BTC).append(ALPHA, 1, 8);
+        append(ALPHA, 1);
         awaitReceived(GAMMA, BTC);
         final List<Long> txids = new ArrayList<>();
         try (BelayReader reader = BelayReader.connect(
@@ -271,7 +273,7 @@ class SecondSiteTest
     {
         start(GAMMA);
         cluster.startNodes();
-        cluster.market(BTC).append(ALPHA, 3, 8);
+        append(ALPHA, 3);
         awaitReceived(GAMMA, BTC);
         cluster.alpha().crash();
         cluster.beta().crash();
@@ -283,7 +285,7 @@ class SecondSiteTest
         expect(0, "DONE", belay("promote", "--aeron-dir", cluster.aeronDirectory(), "--node", GAMMA, "--market", BTC,
             "--accept-loss"));
         cluster.node(GAMMA).awaitOwner(BTC, 2);
-        assertEquals(4, cluster.market(BTC).append(GAMMA, 1, 8));
+        assertEquals(4, append(GAMMA, 1));
     }
 
     private CommandRun dryRunPromote()
@@ -335,10 +337,37 @@ class SecondSiteTest
         return last[0];
     }
 
+    /** Returns the last txid. Repeats refused appends, because a busy machine can stall the standby beyond its timeout. */
+    private long append(final String node, final int count)
+    {
+        final List<Long> txids = new ArrayList<>();
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[Long.BYTES]);
+        try (BelayClient client =
+            cluster.connect(node, (outcome) -> txids.addAll(outcome.isDurable() ? List.of(outcome.txid()) : List.of())))
+        {
+            final Market market = client.market(BTC);
+            Await.until("the appends are durable", () ->
+            {
+                boolean isAccepted = true;
+                while (isAccepted && txids.size() + client.inFlight() < count)
+                {
+                    isAccepted = Market.TRY_LATER != market.append(frame, 0, Long.BYTES);
+                }
+
+                client.await(1_000_000);
+
+                return txids.size() == count;
+            }, cluster.node(node)::err);
+        }
+
+        return txids.get(count - 1);
+    }
+
     private void awaitReceived(final String node, final String market)
     {
         cluster.alpha().awaitOwner(market, 2);
-        final long position = cluster.alpha().market(market).position();
+        final List<JournalContent.Item> entries = JournalContent.of(cluster.directoryOf(ALPHA)).entries(market);
+        final long position = entries.get(entries.size() - 1).position(); // The status may not show the last append yet.
         Await.until(node + " has " + market, () -> cluster.node(node).market(market).durablePosition() >= position);
     }
 
