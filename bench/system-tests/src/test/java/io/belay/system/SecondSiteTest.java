@@ -21,20 +21,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Market;
+import io.belay.coordination.server.Coordinator;
 import io.belay.fanout.BelayReader;
+import io.belay.fixture.BackgroundCommand;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
+import io.belay.kv.Item;
 import io.belay.kv.Range;
 import io.belay.kv.StoreException;
 import io.belay.node.config.ClusterConfig;
+import io.belay.node.config.FilesKeys;
 import io.belay.runner.Command;
 import io.belay.runner.Replica;
 import io.belay.runner.Role;
@@ -170,6 +175,62 @@ class SecondSiteTest
         startReplica(GAMMA, Role.PRIMARY).submit("new").join();
         Await.until("the output is stored", () -> events(GAMMA).contains("new"));
         Await.until("only two outputs are live", () -> 2 == cluster.node(GAMMA).market(EVENTS).txid());
+    }
+
+    @Test
+    void shouldPromoteDuringAMoveWithoutTheCoordinatorsAndBehindTheBackup(@TempDir final Path cold)
+    {
+        addDelta();
+        cluster.withStore(STORE, SECOND).withFiles().with(FilesKeys.COLD, cold.toString())
+            .withCoordinators(1).with("belay.market.standby.lost", "ARBITER").with("belay.market.failover.after", "1h")
+            .with("belay.kv.limits.snapshot.interval", "1s").with("belay.files.cold.snapshots", "1");
+        final Coordinator coordinator = cluster.coordinators().start("c1");
+        start(GAMMA, DELTA);
+        cluster.startAll();
+        final BackgroundCommand upload = cluster.files().start(ALPHA);
+        final BelayStore store = cluster.stores().connect(STORE);
+        store.put("x", "kept");
+        append(ALPHA, 1);
+        for (final String node : List.of(GAMMA, DELTA))
+        {
+            cluster.markets().forEach((market) -> awaitReceived(node, market));
+            restart(node, "belay.market.second.followers", "none", "belay.market.BTC-USD.followers", "none");
+        }
+
+        // The followers receive the release of the range and a later snapshot, but not the copy of the range.
+        StoreCalls.change(store, (planner) -> planner.split(bytes("m"), SECOND));
+        store.put("a", "lost");
+        awaitBackup(BTC, append(ALPHA, 5));
+        final long txid = JournalContent.of(cluster.directoryOf(ALPHA)).frames(STORE).size();
+        Await.until("gamma has the snapshot", () -> cluster.node(GAMMA).market(STORE).snapshotTxid() >= txid);
+        upload.close();
+        cluster.stores().closeClients();
+        List.of(ALPHA, BETA).forEach(cluster.stores()::stop);
+        coordinator.close();
+        List.of(DELTA, GAMMA).forEach((node) -> awaitReceived(node, STORE));
+        cluster.alpha().crash();
+        cluster.beta().crash();
+        List.of(GAMMA, DELTA).forEach(this::restart);
+        List.of(GAMMA, DELTA).forEach(cluster.stores()::serve);
+        cluster.files().start(GAMMA);
+
+        expect(1, "storedTxid", awaitOutput("consistentWith=\"second\"", GAMMA, "site", "promote"));
+        expect(0, "There is no failover", at(GAMMA, "site", "promote", "--accept-loss"));
+        assertPlacement(GAMMA, DELTA);
+        assertEquals(2, append(GAMMA, 1));
+        cluster.coordinators().start("c1");
+        final BelayStore promoted = cluster.stores().connect(STORE);
+        Await.until("the move is complete", () -> !promoted.shards().map().isChanging(), cluster::log);
+        assertEquals(List.of("kept"), promoted.scan(Range.all()).stream().map(Item::text).toList());
+        assertEquals(List.of(), promoted.shards().check());
+        awaitBackup(BTC, 2);
+
+        // The old coordinator has returned, and serves the new pair.
+        Await.until("the new pair is recorded", () -> belay("cluster", "keepers", "--config", cluster.file(GAMMA)).out().lines()
+            .anyMatch((line) -> line.matches("BTC-USD .*gamma +delta")));
+        cluster.node(GAMMA).crash();
+        Await.until("the standby gets the permit",
+            () -> 0 == belay("promote", "--aeron-dir", cluster.aeronDirectory(), "--node", DELTA, "--market", BTC).code());
     }
 
     @Test
@@ -369,6 +430,18 @@ class SecondSiteTest
         final List<JournalContent.Item> entries = JournalContent.of(cluster.directoryOf(ALPHA)).entries(market);
         final long position = entries.get(entries.size() - 1).position(); // The status may not show the last append yet.
         Await.until(node + " has " + market, () -> cluster.node(node).market(market).durablePosition() >= position);
+    }
+
+    private void awaitBackup(final String market, final long txid)
+    {
+        final Supplier<CommandRun> plan =
+            () -> belay("rebuild", directory.resolve("none"), "--from", cluster.get(FilesKeys.COLD), "--dry-run");
+        Await.until("a rebuild would reach txid " + txid, () ->
+        {
+            final CommandRun run = plan.get();
+
+            return 0 == run.code() && run.out().contains(market + " firstTxid=1 storedTxid=" + txid + " ");
+        }, () -> plan.get() + cluster.log());
     }
 
     private void assertPlacement(final String owner, final String standby)

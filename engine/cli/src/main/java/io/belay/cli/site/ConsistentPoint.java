@@ -1,12 +1,13 @@
 package io.belay.cli.site;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.belay.fanout.Archive;
@@ -39,7 +40,7 @@ final class ConsistentPoint
     private final LocalLogs logs;
     private final List<String> followed;
     private final Map<String, End> ends = new TreeMap<>();
-    private final List<String> warnings = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     /**
      * The last entry to keep, and the last frame up to it.
@@ -63,7 +64,7 @@ final class ConsistentPoint
         return ends;
     }
 
-    List<String> warnings()
+    Set<String> warnings()
     {
         return warnings;
     }
@@ -156,13 +157,12 @@ final class ConsistentPoint
             }
         }
 
-        final String warning = "market " + outputs + " may keep outputs of lost commands of " + commands +
-            ", because too many are unconfirmed to discard them";
-        if (count > DISCARDED_OUTPUTS_MAX && !warnings.contains(warning))
+        if (null != end && count > DISCARDED_OUTPUTS_MAX)
         {
-            warnings.add(warning);
+            warnings.add("market " + outputs + " may keep outputs of lost commands of " + commands + " after txid " + end.txid() +
+                ", because too many are unconfirmed to discard them");
         }
-        else if (count <= DISCARDED_OUTPUTS_MAX && null != end && end.position() < lastPosition(outputs))
+        else if (null != end && end.position() < lastPosition(outputs))
         {
             ends.put(outputs, end);
         }

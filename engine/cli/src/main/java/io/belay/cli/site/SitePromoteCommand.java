@@ -21,7 +21,9 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
 import io.belay.runner.internal.KnownMachine;
+import io.belay.sbe.wal.Alone;
 import io.belay.support.text.Line;
 import io.belay.support.text.Paragraph;
 import picocli.CommandLine.Command;
@@ -99,6 +101,12 @@ public final class SitePromoteCommand implements Callable<Integer>
                 options.printResult("check the site promotion", check);
                 note("Frames after each endTxid would be lost, even if they were acknowledged. Make sure that the other site " +
                     "is down, stop the clients of sharded stores, and repeat the command with --accept-loss.");
+                if (!settings.text(FilesKeys.COLD, "").isEmpty())
+                {
+                    note("If this node was behind, the backup may have later frames, which the promotion abandons. Compare " +
+                        "each lastTxid with the storedTxid of 'belay rebuild --dry-run'.");
+                }
+
                 return ExitCodes.NEGATIVE;
             }
 
@@ -109,6 +117,11 @@ public final class SitePromoteCommand implements Callable<Integer>
 
             final Change change = client.operator().promoteSite(true, timeoutNs);
             options.printResult("promote the site", change);
+            if (change.isDone() && config.markets().stream().anyMatch((market) -> Alone.ARBITER == market.alone()))
+            {
+                note("There is no failover while a majority of the coordinators is down. If they were at the lost site, " +
+                    "recreate them here; see the runbook site-lost.md.");
+            }
 
             return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
