@@ -101,12 +101,6 @@ public final class SitePromoteCommand implements Callable<Integer>
                 options.printResult("check the site promotion", check);
                 note("Frames after each endTxid would be lost, even if they were acknowledged. Make sure that the other site " +
                     "is down, stop the clients of sharded stores, and repeat the command with --accept-loss.");
-                if (!settings.text(FilesKeys.COLD, "").isEmpty())
-                {
-                    note("If this node was behind, the backup may have later frames, which the promotion abandons. Compare " +
-                        "each lastTxid with the storedTxid of 'belay rebuild --dry-run'.");
-                }
-
                 return ExitCodes.NEGATIVE;
             }
 
@@ -180,6 +174,11 @@ public final class SitePromoteCommand implements Callable<Integer>
 
         spec.commandLine().getOut().flush();
         point.warnings().forEach((warning) -> note("WARNING: " + warning));
+        if (!settings.text(FilesKeys.COLD, "").isEmpty())
+        {
+            note("If this node was behind, the backup may have later frames, which a promotion leaves in an abandoned " +
+                "history. Compare each lastTxid with the storedTxid and the histories of 'belay rebuild --dry-run'.");
+        }
 
         return point;
     }

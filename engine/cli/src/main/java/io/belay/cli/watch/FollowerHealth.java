@@ -56,7 +56,8 @@ final class FollowerHealth
             effectWithMinimumW(market.nextFailureEffect(), followers) : market.nextFailureEffect();
         if (!problems.isEmpty() && !effect.equals(market.nextFailureEffect()))
         {
-            problems.add("with w.min=2, the next failure stops appends until a follower has caught up");
+            problems.add("with w.min=2, the next failure stops appends" +
+                (followers.stream().allMatch(MarketFollower::isRemote) ? "" : " until a follower has caught up"));
         }
 
         final ClusterHealth health =

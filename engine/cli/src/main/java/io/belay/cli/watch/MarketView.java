@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
+import io.belay.node.MarketFollower;
 import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
 
@@ -138,7 +139,9 @@ public record MarketView(
             return unreported(name, owner, row.standby(), possibleOwners);
         }
 
-        final String next = row.isFollower() ? " or its standby; a follower may lack acknowledged entries" :
+        final String lostSite = row.followers().stream().anyMatch(MarketFollower::isRemote) ?
+            "; if their site is lost, see 'belay site promote'" : "";
+        final String next = row.isFollower() ? " or its standby; a follower may lack acknowledged entries" + lostSite :
             row.isSpare() ? "" : !row.heir().isEmpty() ? "; " + row.heir() + " will take over if permitted" :
             MayGoAlone.STANDBY == row.mayGoAlone() ? ", or 'belay promote' " + reporter.getKey() : "";
 

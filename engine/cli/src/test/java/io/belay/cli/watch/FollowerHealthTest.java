@@ -90,4 +90,12 @@ class FollowerHealthTest
         assertTrue(lost.json().contains("\"state\":\"OWNER_SILENT\",\"txid\":7,\"lag\":null"), lost::json);
         assertEquals("UNSURE beta", fed.state() + " " + fed.standby());
     }
+
+    @Test
+    void shouldNameTheSitePromotionIfOnlyARemoteFollowerResponds()
+    {
+        final String reason = view(NEITHER, State.OWNER_SILENT.code, 2, 2, follower(true, State.OWNER_SILENT)).reasons().get(0);
+
+        assertTrue(reason.endsWith("see 'belay site promote'"), reason);
+    }
 }
