@@ -25,6 +25,8 @@ final class GroupCommitAgent extends ForwardingAgent
     static final long REFILL_NS = 100_000;
     /** With more appends in flight, none waits: the next batch is processed while the I/O thread writes the previous one. */
     static final int PENDING_MAX = 1024;
+    /** Refused appends and queries never become a backlog. Without this limit, a flood of them would starve the journal. */
+    static final long FILL_NS_MAX = 2_000_000;
 
     private final Agent owner;
     private final AppendSource source;
@@ -182,7 +184,7 @@ final class GroupCommitAgent extends ForwardingAgent
 
         final boolean expectsMore = more > 0 || (mayWait && batch < lastBatch);
 
-        return wasPollFull || (expectsMore && ageNs < gatherNs);
+        return (wasPollFull && ageNs < FILL_NS_MAX) || (expectsMore && ageNs < gatherNs);
     }
 
     private void updatePause(final boolean shouldPause)

@@ -19,6 +19,7 @@ class GroupCommitAgentTest
     private int collected;
     private int admissions;
     private boolean isCollecting;
+    private boolean isRefusing;
     private boolean isGathering;
     private long nowNs;
     private int yields;
@@ -33,7 +34,7 @@ class GroupCommitAgentTest
         {
             final int count = isGathering ? 0 : Math.min(arrived, 100);
             taken += count;
-            collected += count;
+            collected += isRefusing ? 0 : count;
             if (!isCollecting && collected > 0)
             {
                 admissions++;
@@ -260,5 +261,14 @@ class GroupCommitAgentTest
         }
 
         assertEquals(10, batch, "those who answer are waited for again");
+    }
+
+    @Test
+    void shouldReturnToTheJournalDuringAFloodOfRefusedAppends() throws Exception
+    {
+        isRefusing = true;
+        cycleNs = GroupCommitAgent.FILL_NS_MAX / 4;
+
+        assertEquals(500, work(1_000_000));
     }
 }
