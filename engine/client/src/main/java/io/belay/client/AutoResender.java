@@ -9,10 +9,14 @@ import org.agrona.DirectBuffer;
 final class AutoResender
 {
     private static final long PAUSE_NS = 5_000_000;
+    /** Limits the probes of all markets to 5,000 a second, which would otherwise delay the node's recovery of many markets. */
+    private static final long PROBE_INTERVAL_NS = 200_000;
 
     private final InFlight inFlight;
     private final ResendBuffer frames;
     private long count;
+    private long lastProbeNs;
+    private boolean hasProbed;
 
     AutoResender(final InFlight inFlight, final int capacity, final int window)
     {
@@ -62,10 +66,20 @@ final class AutoResender
             final boolean isRefused = OutcomeKind.REFUSED == kind;
             final boolean isImmediate = !isRefused || RefusalCode.NOT_OWNER == code;
             inFlight.due(sequence, isRefused ? code : RefusalCode.NONE);
-            inFlight.market(sequence).resendGate().add(sequence, isImmediate ? nowNs : nowNs + PAUSE_NS);
+            final ResendGate gate = inFlight.market(sequence).resendGate();
+            gate.add(sequence, isImmediate ? nowNs : nowNs + (gate.isProbe(sequence) ? reserveProbe(nowNs) : PAUSE_NS));
         }
 
         return true;
+    }
+
+    /** Returns the pause before a refused probe is repeated, which includes the turns of other markets. */
+    private long reserveProbe(final long nowNs)
+    {
+        lastProbeNs = (hasProbed && lastProbeNs - nowNs > 0 ? lastProbeNs : nowNs) + PROBE_INTERVAL_NS;
+        hasProbed = true;
+
+        return Math.max(PAUSE_NS, lastProbeNs - nowNs);
     }
 
     /** Schedules all of a market's appends in flight for resending, because its new owner has received none of them. */

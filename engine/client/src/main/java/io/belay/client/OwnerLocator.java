@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Tracks which node owns each market of a client. While an owner is unknown or unresponsive, this class repeatedly queries all
@@ -18,6 +19,9 @@ final class OwnerLocator
     /** Added to the query interval for each market, which limits a node to 10,000 queries per second with 1,000 markets. */
     private static final long INTERVAL_PER_MARKET_NS = 100_000;
     private static final long PROBE_INTERVAL_NS = 100_000_000;
+    private static final long PROBE_INTERVAL_NS_MAX = 500_000_000;
+    /** The least interval per market for queries that only confirm an owner, which may be busy with recovering those markets. */
+    private static final long PROBE_INTERVAL_PER_MARKET_NS = 500_000;
     private static final long PREPARE_NS = 100_000_000;
 
     /** How long a search waits for all nodes before it believes one that names an unreachable owner. */
@@ -28,11 +32,13 @@ final class OwnerLocator
     private final Sessions sessions;
     private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
     private final List<Market> searchedMarkets = new ArrayList<>();
+    private final LongHashSet searchedIds = new LongHashSet();
     private final Predicate<Session> isOwner = this::isOwner;
-    private final Predicate<Market> isSettled = this::isSettled;
+    private final Predicate<Market> endIfSettled = this::endIfSettled;
     private final Consumer<Session> queryAction = this::query;
     private boolean isStarted;
     private boolean isPreparing;
+    private boolean isFullRoundDue;
     private long preparedNs;
     private long nowNs;
     private long nextQueryNs;
@@ -77,6 +83,7 @@ final class OwnerLocator
     {
         markets.remove(market.id());
         searchedMarkets.remove(market);
+        searchedIds.remove(market.id());
     }
 
     /** Returns the session with the market's owner, or with the home node if the owner is unknown. */
@@ -118,7 +125,7 @@ final class OwnerLocator
     {
         market.ownerLocation().onOwnerLost(timeNs);
         startSearch(market, timeNs);
-        nextQueryNs = timeNs;
+        queryNow(timeNs);
     }
 
     /** Starts probing an unresponsive node, which may have died and lost its markets to another node. Rate limited. */
@@ -129,7 +136,7 @@ final class OwnerLocator
             return;
         }
 
-        nextProbeNs = timeNs + PROBE_INTERVAL_NS;
+        nextProbeNs = timeNs + probeIntervalNs(markets.size());
         for (final Market market : markets.values())
         {
             if (market.ownerLocation().isAt(session))
@@ -139,11 +146,16 @@ final class OwnerLocator
         }
     }
 
+    private static long probeIntervalNs(final int marketCount)
+    {
+        return Math.max(PROBE_INTERVAL_NS, Math.min(PROBE_INTERVAL_NS_MAX, marketCount * PROBE_INTERVAL_PER_MARKET_NS));
+    }
+
     /** Notes that a market's owner has refused an append for lack of replicas, or leaves one waiting. */
     void onStall(final Market market, final long timeNs)
     {
         market.ownerLocation().onStall(timeNs);
-        if (market.ownerLocation().isInDoubt(timeNs) && !searchedMarkets.contains(market))
+        if (market.ownerLocation().isInDoubt(timeNs) && searchedIds.add(market.id()))
         {
             searchedMarkets.add(market);
         }
@@ -152,15 +164,16 @@ final class OwnerLocator
     private void startSearch(final Market market, final long timeNs)
     {
         market.ownerLocation().startSearch(timeNs);
-        if (!searchedMarkets.contains(market))
+        if (searchedIds.add(market.id()))
         {
             searchedMarkets.add(market);
         }
     }
 
-    /** Makes the next query due immediately, because another node has become available. */
+    /** Makes the next query due immediately, because an owner has been lost or a node has become available. */
     void queryNow(final long timeNs)
     {
+        isFullRoundDue = true;
         nextQueryNs = timeNs;
     }
 
@@ -194,11 +207,12 @@ final class OwnerLocator
         }
 
         sessions.forEachOpen(queryAction);
+        isFullRoundDue = false;
         lastOpenNs = sessions.isAnyOpen() ? timeNs : lastOpenNs;
         if (!searchedMarkets.isEmpty())
         {
             lastSearchNs = timeNs;
-            searchedMarkets.removeIf(isSettled);
+            searchedMarkets.removeIf(endIfSettled);
         }
         else if (timeNs - lastSearchNs >= timeoutNs)
         {
@@ -219,9 +233,15 @@ final class OwnerLocator
         }
     }
 
-    private boolean isSettled(final Market market)
+    private boolean endIfSettled(final Market market)
     {
-        return !market.ownerLocation().isSearching() && !market.ownerLocation().isInDoubt(nowNs);
+        final boolean isSettled = !market.ownerLocation().isSearching() && !market.ownerLocation().isInDoubt(nowNs);
+        if (isSettled)
+        {
+            searchedIds.remove(market.id());
+        }
+
+        return isSettled;
     }
 
     private boolean isUrgent()
@@ -259,17 +279,19 @@ final class OwnerLocator
             return;
         }
 
-        boolean isQuerySent = false;
+        final boolean isFullRound = session.pacer().beginRound() || isFullRoundDue;
+        int sentCount = 0;
         for (int i = searchedMarkets.size() - 1; i >= 0; i--)
         {
             final Market market = searchedMarkets.get(i);
-            if (market.ownerLocation().isAt(session) || market.ownerLocation().needsAllNodes(nowNs))
-            {
-                isQuerySent |= session.openMarket(Session.DISCOVERY_ID, market);
-            }
+            final OwnerLocation location = market.ownerLocation();
+            final boolean isDue = location.needsAllNodes(nowNs) ?
+                isFullRound || session.pacer().isInSample(i, searchedMarkets.size()) : location.isAt(session);
+            sentCount += isDue && session.openMarket(Session.DISCOVERY_ID, market) ? 1 : 0;
         }
 
-        if (isQuerySent)
+        session.pacer().endRound(sentCount);
+        if (sentCount > 0)
         {
             session.onQueried(nowNs);
         }
@@ -367,9 +389,13 @@ final class OwnerLocator
                 prepareForHandover(timeNs);
             }
 
-            return location.onOwnershipClaim(session, epoch, timeNs);
+            final boolean isOwnerChange = location.onOwnershipClaim(session, epoch, timeNs);
+            session.pacer().onResponse(isOwnerChange);
+
+            return isOwnerChange;
         }
 
+        session.pacer().onResponse(false);
         location.onOwnershipDenied(session.nodeName());
         if (RefusalCode.CLIENT_REPLACED == code)
         {

@@ -16,6 +16,11 @@ final class ResendGate
         return 0 == count;
     }
 
+    boolean isProbe(final long sequence)
+    {
+        return sequence == probe;
+    }
+
     /** Registers an append that must be resent, and delays the next probe until {@code tryNs}. */
     void add(final long sequence, final long tryNs)
     {

@@ -56,6 +56,7 @@ final class Session implements ResponseAdapter.Listener
     private boolean hasProbed;
     private boolean hasResponded = true;
     private long queriedNs;
+    private final QueryPacer pacer = new QueryPacer();
     private long unansweredSinceNs;
     private long openingId;
     private long openingNs;
@@ -249,6 +250,11 @@ final class Session implements ResponseAdapter.Listener
     boolean mayQuery(final long nowNs, final long durationNs)
     {
         return hasResponded || nowNs - queriedNs >= durationNs;
+    }
+
+    QueryPacer pacer()
+    {
+        return pacer;
     }
 
     /** Records that queries have been sent and are unanswered. */
