@@ -40,6 +40,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
 
     private final int nodeId;
     private final ReplicatedLog log;
+    private final RequestWindow permitWindow;
+    /** Separate, so that a failover does not wait for the file reports of a node that has just started. */
+    private final RequestWindow fileWindow;
     private final NanoClock clock;
     private final LongFunction<String> marketNames;
     private final Map<Long, PermitRequest> permitRequests = new ConcurrentHashMap<>();
@@ -53,6 +56,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private final FileReporter files;
     private boolean isRequestPending;
     private int pendingCount;
+    /** Where the pass over the markets continues after back pressure, so that retries cannot starve the last markets. */
+    private int resumeIndex;
 
     /**
      * Creates the arbiter of a node.
@@ -72,6 +77,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     {
         this.nodeId = nodeId;
         this.log = log;
+        permitWindow = new RequestWindow(log, clock);
+        fileWindow = new RequestWindow(log, clock);
         this.clock = clock;
         this.marketNames = marketNames;
         files = new FileReporter(nodeId, marketNames, snapshots);
@@ -121,31 +128,47 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     {
         int work = log.poll(onResponse);
         final long nowNs = clock.nanoTime();
-        work += files.send(log, nowNs);
-        isRequestPending = !files.isIdle();
+        work += files.send(fileWindow, nowNs);
+        work += sendPermitRequests(nowNs);
+        isRequestPending = !files.isIdle() || pendingCount > 0;
+
+        return work;
+    }
+
+    private int sendPermitRequests(final long nowNs)
+    {
         final long retryNsMin = pendingCount * RETRY_NS_PER_PENDING_REQUEST;
+        int sentCount = 0;
         int count = 0;
+        int index = 0;
         for (final Map.Entry<Long, PermitRequest> each : permitRequests.entrySet())
         {
             final PermitRequest permitRequest = each.getValue();
-            count += permitRequest.isDone() ? 0 : 1;
-            isRequestPending |= count > 0;
-            if (permitRequest.isDue(nowNs, retryNsMin))
+            index++;
+            if (permitRequest.isDone())
+            {
+                continue;
+            }
+
+            count++;
+            if (index > resumeIndex && permitRequest.isDue(nowNs, retryNsMin))
             {
                 if (!send(each.getKey(), permitRequest))
                 {
                     pendingCount = Math.max(pendingCount, count);
-                    return work; // The log would not accept the remaining requests either.
+                    return sentCount; // The log would not accept the remaining requests either.
                 }
 
                 permitRequest.onSent(nowNs);
-                work++;
+                resumeIndex = index;
+                sentCount++;
             }
         }
 
         pendingCount = count;
+        resumeIndex = 0;
 
-        return work;
+        return sentCount;
     }
 
     private boolean send(final long marketId, final PermitRequest permitRequest)
@@ -155,7 +178,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         permitRequest.encode(request);
         request.putMarketName(name, 0, name.length);
 
-        return log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + request.encodedLength());
+        return permitWindow.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + request.encodedLength());
     }
 
     private void onResponse(final DirectBuffer message, final int offset, final int length)
@@ -167,10 +190,12 @@ public final class CoordinatorArbiter implements Arbiter, Agent
 
         if (FileAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
         {
+            fileWindow.onResponse();
             files.onResponse(fileResponse.wrapAndApplyHeader(message, offset, headerDecoder));
         }
         else if (RightAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
         {
+            permitWindow.onResponse();
             response.wrapAndApplyHeader(message, offset, headerDecoder);
             final PermitRequest permitRequest = permitRequests.get(response.marketId());
             if (null != permitRequest)

@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 
 import io.belay.journal.EpochChain;
+import io.belay.sbe.group.MessageHeaderDecoder;
+import io.belay.sbe.group.RightRequestDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.LongHashSet;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -307,15 +310,19 @@ class CoordinatorArbiterTest
     }
 
     @Test
-    void shouldRetryTheRequestsOfManyMarketsLessOften()
+    void shouldLimitUnansweredRequestsAndGiveEveryMarketItsTurn()
     {
         final int marketCount = 1_000;
         final MutableInteger sentCount = new MutableInteger();
+        final LongHashSet sentMarketIds = new LongHashSet();
         final CoordinatorArbiter arbiter = new CoordinatorArbiter(1, new ReplicatedLog()
         {
             @Override
             public boolean propose(final DirectBuffer buffer, final int offset, final int length)
             {
+                sentMarketIds.add(
+                    new RightRequestDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder()).marketId());
+
                 return sentCount.incrementAndGet() > 0;
             }
 
@@ -336,6 +343,46 @@ class CoordinatorArbiterTest
             arbiter.doWork();
         }
 
-        assertEquals(4 * marketCount, sentCount.get());
+        assertEquals(4 * RequestWindow.REQUESTS_MAX, sentCount.get());
+        assertEquals(marketCount, sentMarketIds.size());
+    }
+
+    @Test
+    void shouldObtainThePermitsOfManyMarketsWithAFewRequestsEach()
+    {
+        final int marketCount = 1_000;
+        final EpochChain chain = Chains.of(ALPHA, BETA, 5, 5);
+        for (int i = 1; i <= marketCount; i++)
+        {
+            alpha.arbiter.releasePermit(i, ALPHA, chain);
+            beta.arbiter.releasePermit(i, BETA, chain);
+        }
+
+        workForMs(alpha, 20);
+        workForMs(beta, 20);
+        nowNs += RequestWindow.TIMEOUT_NS;
+        group.commands.clear();
+        for (int i = 1; i <= marketCount; i++)
+        {
+            assertFalse(alpha.arbiter.tryAcquirePermit(i, ALPHA, chain));
+        }
+
+        workForMs(alpha, 20);
+        for (int i = 1; i <= marketCount; i++)
+        {
+            assertTrue(alpha.arbiter.tryAcquirePermit(i, ALPHA, chain));
+        }
+
+        assertTrue(group.commands.size() <= 3 * marketCount, () -> group.commands.size() + " requests");
+    }
+
+    private void workForMs(final Node node, final int durationMs)
+    {
+        for (int ms = 0; ms < durationMs; ms++)
+        {
+            nowNs += 1_000_000;
+            node.arbiter.doWork();
+            group.appliedBy(1, 2);
+        }
     }
 }

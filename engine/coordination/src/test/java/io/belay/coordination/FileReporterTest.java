@@ -240,7 +240,11 @@ class FileReporterTest
         held = List.of(snapshot(2), snapshot(1));
         LongStream.rangeClosed(1, 3_000).forEach((marketId) -> node.files().onChange(marketId, FileFate.MISSING));
         node.files().onChange(-5, FileFate.MISSING);
-        work();
+        for (int i = 0; i < 50; i++) // Each duty cycle sends one window of reports.
+        {
+            node.doWork();
+        }
+
         final ExpandableArrayBuffer snapshot = new ExpandableArrayBuffer();
         final int length = state.snapshot(snapshot);
         final CoordinationState other = new CoordinationState(3);
