@@ -95,17 +95,23 @@ final class CoordinatorStatusAgent implements Agent
         {
             reads.checkBarrier(state);
 
-            return state.snapshot(target);
+            // This runs in every duty cycle until the barrier is applied, and holds up the commands meanwhile.
+            return isLeader.getAsBoolean() && !isCurrent(requestedNs, true) ? 0 : state.snapshot(target);
         });
         final boolean isLeading = isLeader.getAsBoolean();
-        final boolean isCurrent = reads.isCurrent(requestedNs, System.nanoTime(), System.currentTimeMillis(), isLeading);
-        if (isLeading && !isCurrent)
+        final boolean isCurrent = isCurrent(requestedNs, isLeading);
+        if (0 == length || (isLeading && !isCurrent))
         {
             proposeBarrier();
             return null;
         }
 
         return new StatusServer.Status(length, isCurrent, null == log.leader() ? "" : log.leader().name());
+    }
+
+    private boolean isCurrent(final long requestedNs, final boolean isLeading)
+    {
+        return reads.isCurrent(requestedNs, System.nanoTime(), System.currentTimeMillis(), isLeading);
     }
 
     /** Proposes a read barrier, which all waiting requests share. */

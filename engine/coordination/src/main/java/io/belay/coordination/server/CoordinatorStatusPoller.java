@@ -32,6 +32,9 @@ final class CoordinatorStatusPoller implements AutoCloseable
 {
     /** The delay between a response and the next request. Short, because the caller may be waiting for a change. */
     private static final long REFRESH_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The state of many markets is costly to encode and decode, so the delay grows with its length. */
+    private static final long REFRESH_NS_PER_BYTE = 1_000;
+    private static final long REFRESH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final GroupMembers.Member member;
     private final CoordinationState state;
@@ -147,7 +150,8 @@ final class CoordinatorStatusPoller implements AutoCloseable
                 leaderName = name;
                 isCurrent = BooleanType.T == part.current();
                 hasResponse = true;
-                retry.dueAt(System.nanoTime() + REFRESH_NS);
+                retry.dueAt(System.nanoTime() +
+                    Math.max(REFRESH_NS, Math.min(REFRESH_NS_MAX, route.request.statusLength() * REFRESH_NS_PER_BYTE)));
             }
         }, (name, secrets) -> route.request.onSecrets(secrets));
     }
