@@ -18,7 +18,7 @@ public final class CoordinatorIdleStrategy implements IdleStrategy
     /** Limits frequent polling, because an isolated coordinator or a node without responses can stay urgent indefinitely. */
     private static final long URGENT_NS_MAX = TimeUnit.SECONDS.toNanos(5);
     /** Frequent polling continues for this long afterwards, because many requests follow an election. */
-    private static final long URGENT_LINGER_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long URGENT_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final BooleanSupplier isUrgent;
     private boolean wasUrgent;

@@ -14,6 +14,9 @@ import org.agrona.concurrent.NanoClock;
  */
 final class AppliedPositionReporter implements Agent
 {
+    /** Each report is a log entry itself, so one for every change would multiply a burst of changes. */
+    private static final long INTERVAL_NS_MIN = 10_000_000;
+
     private final int memberId;
     private final CoordinatorService service;
     private final CoordinatorLog log;
@@ -22,7 +25,9 @@ final class AppliedPositionReporter implements Agent
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MemberAppliedEncoder applied = new MemberAppliedEncoder();
     private final RetryTimer retry = new RetryTimer();
+    private final RetryTimer pace = new RetryTimer(INTERVAL_NS_MIN);
     private RaftPosition lastReported;
+    private long lastReportPosition;
 
     AppliedPositionReporter(final int memberId, final CoordinatorService service, final CoordinatorLog log, final NanoClock clock)
     {
@@ -36,12 +41,21 @@ final class AppliedPositionReporter implements Agent
     public int doWork()
     {
         log.keepConnected();
+        final long reportPosition = service.lastReportPosition();
+        if (reportPosition != lastReportPosition)
+        {
+            lastReportPosition = reportPosition;
+            log.onCommandApplied();
+        }
+
         final int work = log.poll((response, offset, length) -> {});
         final RaftPosition raftPosition = service.positionToReport();
-        if (null != raftPosition && (!raftPosition.equals(lastReported) || retry.isDue(clock.nanoTime())) && report(raftPosition))
+        final long nowNs = clock.nanoTime();
+        if (null != raftPosition && (raftPosition.equals(lastReported) ? retry : pace).isDue(nowNs) && report(raftPosition))
         {
             lastReported = raftPosition;
-            retry.onSent(clock.nanoTime());
+            retry.onSent(nowNs);
+            pace.onSent(nowNs);
 
             return work + 1;
         }

@@ -26,7 +26,6 @@ import io.belay.transport.internal.DatagramSize;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 /**
  * Builds the contexts of a coordinator's Aeron components. All components share one steady clock, because Aeron Cluster uses its
@@ -114,7 +113,6 @@ final class CoordinatorContexts
             .sharedThreadFactory(threads)
             .asyncExecutorThreadFactory(threads)
             .sharedIdleStrategy(idleStrategies.get())
-            .asyncExecutorIdleStrategy(new SleepingMillisIdleStrategy(20))
             .epochClock(clock)
             .termBufferSparseFile(true)
             .publicationTermBufferLength(TERM_BYTES)

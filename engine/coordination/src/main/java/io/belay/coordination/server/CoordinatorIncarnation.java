@@ -54,6 +54,7 @@ final class CoordinatorIncarnation implements AutoCloseable
     private final CoordinatorService service;
     private volatile Counter electionState;
     private volatile Counter role;
+    private volatile ElectionBackoff backoff;
     private volatile AgentRunner agentRunner;
     /** Aeron then waits for the service forever (Aeron issue 1923). Only a restart helps, whether or not there is a leader. */
     private volatile boolean hasServiceFailedToJoin;
@@ -105,9 +106,12 @@ final class CoordinatorIncarnation implements AutoCloseable
             new CoordinatorContexts(members, self, directory, aeronDirectory.toString(), clock, this::newIdleStrategy, threads,
             this::onError);
         threads.onDeath((cause) -> onThreadDeath(cause, aeronDirectory.getParent()));
-        closeOnShutdown(ScopedSystemProperties.callWith(Map.of(), () -> drivers.apply(contexts.driver())));
+        // These two threads open streams, which an election does several times in a row.
+        closeOnShutdown(ScopedSystemProperties.callWith(Map.of(),
+            () -> drivers.apply(contexts.driver().asyncExecutorIdleStrategy(new CoordinatorIdleStrategy(this::isUrgent)))));
         makePrivate(aeronDirectory);
-        final AeronStreams streams = closeOnShutdown(AeronStreams.connect(contexts.client(), this::onError,
+        final AeronStreams streams = closeOnShutdown(AeronStreams.connect(
+            contexts.client().idleStrategy(new CoordinatorIdleStrategy(this::isUrgent)), this::onError,
             Loggers.debugHandler(CoordinatorIncarnation.class)::onError));
         final Aeron aeron = streams.aeron();
         final Archive archive = closeOnShutdown(Archive.launch(contexts.archive()));
@@ -119,7 +123,7 @@ final class CoordinatorIncarnation implements AutoCloseable
             startNs + CoordinatorContexts.HEARTBEAT_TIMEOUT_NS - System.nanoTime(),
             knowsItsVote ? 0 : ElectionBackoff.openBallotNs()));
         final ConsensusModule.Context module = contexts.consensusModule(this::terminate);
-        final ElectionBackoff backoff = new ElectionBackoff(module);
+        backoff = new ElectionBackoff(module);
         closeOnShutdown(ConsensusModule.launch(module));
         electionState = module.electionStateCounter();
         role = module.clusterNodeRoleCounter();
@@ -175,7 +179,13 @@ final class CoordinatorIncarnation implements AutoCloseable
 
     private IdleStrategy newIdleStrategy()
     {
-        return new CoordinatorIdleStrategy(() -> isElecting() || service.hasRecentRequest());
+        return new CoordinatorIdleStrategy(() -> isUrgent() || service.hasRecentRequest());
+    }
+
+    /** Must not read the counters: idle threads outlive the consensus module, which unmaps them. */
+    private boolean isUrgent()
+    {
+        return null == backoff || backoff.isElecting();
     }
 
     private boolean isElecting()

@@ -52,6 +52,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private static final long IDLE_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long IDLE_PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int TERM_BYTES = 1 << 16;
+    private static final int RESPONSE_LIMIT = 256;
     private static final int RESPONSE_STREAM_ID = 1203;
     private static final String ANY_PORT = ":0";
     private static final Pattern LOOPBACK = Pattern.compile("127\\..*|\\[(0:){7}1]");
@@ -187,6 +188,12 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         lastSentNs = nowNs;
 
         return true;
+    }
+
+    /** Records that a command without a response has been applied, so that a series of them does not end the session. */
+    void onCommandApplied()
+    {
+        isAwaitingResponse = false;
     }
 
     /** Keeps the session open, or opens it. Callers that must be able to propose without delay call this in every duty cycle. */
@@ -461,7 +468,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private int pollSession(final long nowNs)
     {
         driver.aeron().conductorAgentInvoker().invoke();
-        final int work = session.pollEgress();
+        final int work = pollResponses();
         final int leaderId = session.leaderMemberId();
         leader = leaderId < members.all().size() ? members.all().get(leaderId) : null;
         reachedNs = session.ingressPublication().isConnected() ? nowNs : reachedNs;
@@ -482,6 +489,21 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         }
 
         return work;
+    }
+
+    /** Aeron delivers only ten responses per poll, and the caller's duty cycle may visit every market. */
+    private int pollResponses()
+    {
+        int total = 0;
+        int count;
+        do
+        {
+            count = session.pollEgress();
+            total += count;
+        }
+        while (count > 0 && total < RESPONSE_LIMIT && !session.isClosed());
+
+        return total;
     }
 
     private final class EgressAdapter implements EgressListener

@@ -14,9 +14,12 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.belay.coordination.CoordinationState;
 import io.belay.coordination.RaftPosition;
-import io.belay.sbe.group.MarkDecoder;
 import io.belay.sbe.group.MemberAppliedDecoder;
+import io.belay.sbe.group.RightRequestDecoder;
+import io.belay.sbe.group.Wish;
+import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -38,10 +41,14 @@ final class CoordinatorService implements ClusteredService
     private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SessionMessageHeaderDecoder session = new SessionMessageHeaderDecoder();
+    private final io.belay.sbe.group.MessageHeaderDecoder commandHeader = new io.belay.sbe.group.MessageHeaderDecoder();
+    private final RightRequestDecoder request = new RightRequestDecoder();
+    private final MemberAppliedDecoder report = new MemberAppliedDecoder();
     private Cluster cluster;
     private IdleStrategy idleStrategy;
     private volatile RaftPosition positionToReport;
     private volatile long position;
+    private volatile long lastReportPosition;
     private volatile long snapshotPosition;
     private volatile long lastRequestNs = System.nanoTime() - RECENT_REQUEST_NS;
 
@@ -71,6 +78,12 @@ final class CoordinatorService implements ClusteredService
         return position;
     }
 
+    /** Returns the log position of the local coordinator's last applied report. Thread-safe. */
+    long lastReportPosition()
+    {
+        return lastReportPosition;
+    }
+
     /** Returns the log position of the newest snapshot. Thread-safe. */
     long snapshotPosition()
     {
@@ -86,7 +99,7 @@ final class CoordinatorService implements ClusteredService
         }
     }
 
-    /** Returns whether a command was applied recently. Thread-safe. */
+    /** Returns whether a permit was requested recently. Thread-safe. */
     boolean hasRecentRequest()
     {
         return System.nanoTime() - lastRequestNs < RECENT_REQUEST_NS;
@@ -171,16 +184,23 @@ final class CoordinatorService implements ClusteredService
         final int length,
         final Header header)
     {
-        // A dashboard causes a read barrier every second, which must not keep all threads polling.
-        final int templateId = length < MessageHeaderDecoder.ENCODED_LENGTH ? 0 : Entry.templateId(buffer, offset);
-        if (MarkDecoder.TEMPLATE_ID != templateId && MemberAppliedDecoder.TEMPLATE_ID != templateId)
+        // Only a request for a permit holds up appends. Polling for anything else would take CPU time from them.
+        final int templateId = Defect.NONE == MessageGuard.check(buffer, offset, length) ? Entry.templateId(buffer, offset) : 0;
+        if (RightRequestDecoder.TEMPLATE_ID == templateId &&
+            Wish.TAKE == request.wrapAndApplyHeader(buffer, offset, commandHeader).wish())
         {
             lastRequestNs = System.nanoTime();
+        }
+        else if (MemberAppliedDecoder.TEMPLATE_ID == templateId &&
+            memberId == report.wrapAndApplyHeader(buffer, offset, commandHeader).memberId())
+        {
+            lastReportPosition = header.position();
         }
 
         final long term = session
             .wrapAndApplyHeader(buffer, offset - AeronCluster.SESSION_HEADER_LENGTH, headerDecoder)
             .leadershipTermId();
+        final boolean wasReportDue = null != positionToReport;
         final int responseLength;
         synchronized (state)
         {
@@ -189,7 +209,7 @@ final class CoordinatorService implements ClusteredService
         }
 
         position = header.position();
-        if (null != positionToReport)
+        if (null != positionToReport && !wasReportDue)
         {
             onReportDue.run();
         }

@@ -18,12 +18,16 @@ final class ElectionBackoff
     /** The election time after which the timeouts have grown by their initial values. */
     private static final long STEP_MS = TimeUnit.SECONDS.toMillis(1);
     private static final int FACTOR_MAX = 16;
+    /** A candidate waits for the vote of a dead leader until its ballot times out, so its first ballot is this much shorter. */
+    private static final int FIRST_BALLOT_DIVISOR = 3;
     private static final long STUCK_AFTER_MS = TimeUnit.SECONDS.toMillis(20);
 
     private final ConsensusModule.Context module;
     private final long electionTimeoutNs;
     private final long heartbeatTimeoutNs;
     private boolean isCounting;
+    private volatile ElectionState lastState = ElectionState.INIT;
+    private int ballotCount;
     private long updatedMs;
     private long spentMs;
     private volatile long stuckAtMs = Long.MAX_VALUE;
@@ -57,9 +61,18 @@ final class ElectionBackoff
         stuckAtMs = nowMs + STUCK_AFTER_MS - spentMs;
 
         final long factor = Math.min(1 + spentMs / STEP_MS, FACTOR_MAX);
-        module.electionTimeoutNs(factor * electionTimeoutNs);
+        final boolean isCandidate = ElectionState.CANDIDATE_BALLOT == state;
+        ballotCount = ElectionState.CLOSED == state ? 0 : ballotCount + (isCandidate && state != lastState ? 1 : 0);
+        lastState = state;
+        module.electionTimeoutNs(factor * electionTimeoutNs / (isCandidate && 1 == ballotCount ? FIRST_BALLOT_DIVISOR : 1));
         // In CANVASS, this timeout is the wait for a failed leader. In the other states, it limits the time to join the log.
         module.leaderHeartbeatTimeoutNs((isCounting ? factor : 1) * heartbeatTimeoutNs);
+    }
+
+    /** Returns whether an election was in progress after the last duty cycle. Thread-safe, even after the module has closed. */
+    boolean isElecting()
+    {
+        return ElectionState.CLOSED != lastState;
     }
 
     /**

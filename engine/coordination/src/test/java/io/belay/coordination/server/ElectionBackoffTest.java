@@ -19,7 +19,7 @@ class ElectionBackoffTest
     void shouldNotCountTheWaitForOtherCoordinators()
     {
         spend(ElectionState.CANVASS, 3_600_000);
-        spend(ElectionState.CANDIDATE_BALLOT, 900);
+        spend(ElectionState.FOLLOWER_BALLOT, 900);
 
         assertFactor(1);
         assertFalse(backoff.isStuck(nowMs));
@@ -43,6 +43,23 @@ class ElectionBackoffTest
         spend(ElectionState.NOMINATE, 1);
         assertFactor(1);
         assertFalse(backoff.isStuck(nowMs));
+    }
+
+    @Test
+    void shouldShortenOnlyTheFirstBallotOfEachElection()
+    {
+        for (int election = 0; election < 2; election++)
+        {
+            spend(ElectionState.CANDIDATE_BALLOT, 50);
+            assertEquals(50, module.electionTimeoutNs());
+            spend(ElectionState.CANVASS, 10);
+            assertFactor(1);
+            spend(ElectionState.CANDIDATE_BALLOT, 150);
+            assertFactor(1);
+            assertTrue(backoff.isElecting());
+            spend(ElectionState.CLOSED, 1);
+            assertFalse(backoff.isElecting());
+        }
     }
 
     @Test
