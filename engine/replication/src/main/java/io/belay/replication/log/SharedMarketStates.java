@@ -28,6 +28,7 @@ public final class SharedMarketStates
     private final Queue<SnapshotHead> pendingBases = new ManyToOneConcurrentLinkedQueue<>();
     private final AtomicLong journalCycleCount = new AtomicLong();
     private final AtomicLong fenceChangeCount = new AtomicLong();
+    private final AtomicLong historyChangeCount = new AtomicLong();
 
     /**
      * The shared state of one market. The owner agent writes through {@link OwnerAgentWriter}, and the journal agent through
@@ -66,6 +67,12 @@ public final class SharedMarketStates
         private volatile long basePosition;
         private volatile long snapshotTriggerCount;
         private volatile ReportedHistory reportedHistory;
+        private final AtomicLong historyChangeCount;
+
+        private SharedState(final AtomicLong historyChangeCount)
+        {
+            this.historyChangeCount = historyChangeCount;
+        }
 
         /** Returns the commit watermarks. */
         public Watermarks watermarks()
@@ -371,6 +378,7 @@ public final class SharedMarketStates
             {
                 triggerCount++;
                 ownerSnapshotTriggers = triggerCount;
+                historyChangeCount.incrementAndGet();
             }
 
             public void setDeletedEntriesSummary(final SnapshotHead head)
@@ -474,6 +482,7 @@ public final class SharedMarketStates
             public void publishChain(final EpochChain copy)
             {
                 chain = copy;
+                historyChangeCount.incrementAndGet();
             }
 
             /**
@@ -502,6 +511,7 @@ public final class SharedMarketStates
                 basePosition = history.chain().basePosition();
                 triggerCount++;
                 snapshotTriggerCount = triggerCount;
+                historyChangeCount.incrementAndGet();
             }
 
             public void setDeletedEntriesSummary(final SnapshotHead head)
@@ -564,6 +574,15 @@ public final class SharedMarketStates
         return fenceChangeCount.get();
     }
 
+    /**
+     * Returns a counter that increases after any market's epoch chain or snapshot trigger has changed, so that an agent need not
+     * visit all markets in every duty cycle.
+     */
+    public long historyChangeCount()
+    {
+        return historyChangeCount.get();
+    }
+
     /** Returns the state of a market, or null if this node does not know the market. */
     public SharedState find(final long marketId)
     {
@@ -572,6 +591,6 @@ public final class SharedMarketStates
 
     public SharedState get(final long marketId)
     {
-        return statesByMarketId.computeIfAbsent(marketId, (id) -> new SharedState());
+        return statesByMarketId.computeIfAbsent(marketId, (id) -> new SharedState(historyChangeCount));
     }
 }

@@ -25,6 +25,7 @@ public final class DivergedSnapshotChecker
     private final LongConsumer onSetAside;
     private final ErrorHandler errorHandler;
     private final List<CheckedMarket> markets = new ArrayList<>();
+    private long checkedChangeCount = -1;
 
     /** A market, and the epoch chain against which its snapshots were last checked. */
     private static final class CheckedMarket
@@ -64,6 +65,12 @@ public final class DivergedSnapshotChecker
 
     public void doWork()
     {
+        final long changeCount = sharedStates.historyChangeCount();
+        if (changeCount == checkedChangeCount)
+        {
+            return;
+        }
+
         for (int i = markets.size() - 1; i >= 0; i--)
         {
             final CheckedMarket check = markets.get(i);
@@ -74,6 +81,8 @@ public final class DivergedSnapshotChecker
                 check(check);
             }
         }
+
+        checkedChangeCount = changeCount;
     }
 
     private void check(final CheckedMarket check)

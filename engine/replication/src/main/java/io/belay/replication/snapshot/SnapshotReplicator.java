@@ -43,6 +43,8 @@ public final class SnapshotReplicator
     private boolean isForJournal;
     private int sourceNodeId;
     private long nextYieldNs;
+    private long checkedChangeCount = -1;
+    private boolean hasFailures;
 
     /** The download state of one market. */
     private static final class MarketDownload
@@ -162,9 +164,18 @@ public final class SnapshotReplicator
 
     private void queueDueMarkets(final long nowNs)
     {
+        final long changeCount = sharedStates.historyChangeCount();
+        if (changeCount == checkedChangeCount && !hasFailures)
+        {
+            return;
+        }
+
+        checkedChangeCount = changeCount;
+        hasFailures = false;
         for (int i = downloads.size() - 1; i >= 0; i--)
         {
             final MarketDownload download = downloads.get(i);
+            hasFailures |= download.failureCount > 0;
             final long triggerCount = download.sharedState.snapshotTriggerCount();
             if (triggerCount != download.triggerCount || (download.failureCount > 0 && nowNs - download.retryNs >= 0))
             {
@@ -268,6 +279,7 @@ public final class SnapshotReplicator
     private void recordResult(final MarketDownload download, final long nowNs)
     {
         download.failureCount = download.error.isEmpty() ? 0 : download.failureCount + 1;
+        hasFailures |= download.failureCount > 0;
         download.retryNs = nowNs + Math.min(RETRY_NS << Math.min(download.failureCount, Byte.SIZE), RETRY_MAX_NS);
         if (FAILURES_BEFORE_REPORT == download.failureCount)
         {
