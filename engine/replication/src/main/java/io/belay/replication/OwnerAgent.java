@@ -453,6 +453,7 @@ public final class OwnerAgent implements Agent
     @Override
     public void onClose()
     {
+        node.flushMarketReports();
         links.close();
         sessions.closeAll(!isInStep);
         CloseHelper.close(errorHandler, appendStream);

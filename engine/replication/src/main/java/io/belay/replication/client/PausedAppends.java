@@ -48,7 +48,7 @@ final class PausedAppends
     /** Returns the oldest append, or null if the queue is empty. */
     Append first()
     {
-        return waiting.peekFirst();
+        return isEmpty ? null : waiting.peekFirst();
     }
 
     void removeFirst()

@@ -12,7 +12,10 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class OwnerNode
 {
+    private static final long CHANGE_NS_PER_100_MARKETS = 400_000_000;
+
     private final OwnerConfig config;
+    private final MarketReports marketReports = new MarketReports(this::reportCondition);
     private final long instance;
     private final NanoClock nanoClock;
     private final HybridLogicalClock clock;
@@ -109,9 +112,26 @@ public final class OwnerNode
         errorHandler.onError(isExpected ? new Notice(text) : new ReplicationException(text, null));
     }
 
+    /** Reports the condition of a market. In a burst, the report waits for {@link #flushMarketReports}. */
+    public void reportMarket(final String market, final String text, final boolean isExpected)
+    {
+        marketReports.report(market, text, isExpected);
+    }
+
+    public void flushMarketReports()
+    {
+        marketReports.flush();
+    }
+
     /** Reports that the condition that was reported with the message {@code reported} has cleared. */
     public void reportCleared(final String reported, final String text)
     {
         errorHandler.onCleared(new ReplicationException(reported, null), text);
+    }
+
+    /** Returns the time that a change of replicas may take in addition, because all markets tend to change at once. */
+    public long massChangeNs()
+    {
+        return CHANGE_NS_PER_100_MARKETS * (marketCount / 100);
     }
 }

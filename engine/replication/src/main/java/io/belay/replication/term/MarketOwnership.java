@@ -263,11 +263,18 @@ public abstract class MarketOwnership implements ServedMarket
 
     void report(final String text, final RuntimeException cause)
     {
-        node.report("market " + name() + ": " + text, cause);
+        if (null == cause)
+        {
+            reportCondition(text, false);
+        }
+        else
+        {
+            node.report("market " + name() + ": " + text, cause);
+        }
     }
 
     void reportCondition(final String text, final boolean isExpected)
     {
-        node.reportCondition("market " + name() + ": " + text, isExpected);
+        node.reportMarket(name(), text, isExpected);
     }
 }

@@ -15,6 +15,8 @@ import io.belay.sbe.wal.Claim;
  */
 final class MarketReplicas
 {
+    private static final long QUEUE_NS_MAX = 400_000_000;
+
     private final MarketOwnership market;
     private final Quorum quorum;
     private final ReplicaSlot local;
@@ -103,7 +105,9 @@ final class MarketReplicas
             return 0;
         }
 
-        slot.opening(session, epoch, nowNs + node.config().heartbeatIntervalNs());
+        // The request may be queued behind those of all other markets, and a repetition would only lengthen that queue.
+        final long queueNs = Math.min(node.massChangeNs() / 8, QUEUE_NS_MAX);
+        slot.opening(session, epoch, nowNs + node.config().heartbeatIntervalNs() + queueNs);
 
         return 1;
     }

@@ -148,6 +148,7 @@ public final class OwnerMarkets
     public void doPeriodicWork(final long nowNs)
     {
         layout.refresh();
+        node.flushMarketReports();
         machines.doPeriodicWork(nowNs);
         clockReports.doPeriodicWork(nowNs);
         announcer.doPeriodicWork();

@@ -150,7 +150,7 @@ final class OwnerRules
         final int nextNodeId = selector.followerInPlaceOf(standbyNodeId);
         // There is no reason to wait for a standby that has timed out, if a follower can restore W=2 at once.
         final long afterNs = nextNodeId != standbyNodeId && hasBeenLive && !links.to(standbyNodeId).isAlive() ? 0 :
-            wasDegraded ? joinTimeoutFactor * JOIN_TIMEOUT_NS : market.definition.degradeAfterNs();
+            wasDegraded ? joinTimeoutNs() : market.definition.degradeAfterNs();
         final boolean isWanted = wasDegraded || market.definition.degrades();
         if (!isWanted || nowNs - unavailableSinceNs < afterNs || quorum.local().ackedPosition < market.log().lastPosition() ||
             !permit.isHeld())
@@ -165,6 +165,12 @@ final class OwnerRules
         isStandbyUnavailable = false;
 
         return OwnershipDecision.begin(Term.degraded(Claim.OWNS, nextNodeId), "degrading to W=1");
+    }
+
+    /** A market that accepts no appends at W=1 gains nothing by abandoning a join that is merely queued behind others. */
+    private long joinTimeoutNs()
+    {
+        return joinTimeoutFactor * JOIN_TIMEOUT_NS + (market.definition.wMin() > 1 ? node.massChangeNs() : 0);
     }
 
     /**

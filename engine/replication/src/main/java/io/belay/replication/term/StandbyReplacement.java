@@ -77,7 +77,8 @@ final class StandbyReplacement
             return replace(selector.anyOtherThan(standbyNodeId, selector.formerReplica()), "has refused the market", false);
         }
 
-        final boolean isLate = nowNs - liveSinceNs > (2 * node.config().replicaTimeoutNs()) << patienceDoublings;
+        final boolean isLate =
+            nowNs - liveSinceNs > (2 * node.config().replicaTimeoutNs() + node.massChangeNs()) << patienceDoublings;
         if (null == follower || !isLate || selector.isAssigned(standbyNodeId) ||
             (null != quorum.standby() && follower.position() < quorum.standby().slot().ackedPosition))
         {
