@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.belay.journal.EpochChain;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MemoryJournal;
 import io.belay.journal.SnapshotConfig;
@@ -53,6 +54,7 @@ class SnapshotAgentTest
         agent = new SnapshotAgent(TestCluster.ALPHA, 1, journal, store, sharedStates, () -> 1, () -> 1,
             (sequence) -> retainedFrom = sequence, (marketId, snapshot) -> announced.add(null == snapshot ? 0 : snapshot.txid()),
             errors::add);
+        agent.addMarket(new MarketDefinition("ETH-USD", MARKET + 1, TestCluster.ALPHA, TestCluster.BETA, 2));
         agent.addMarket(new MarketDefinition("BTC-USD", MARKET, TestCluster.ALPHA, TestCluster.BETA, 2));
     }
 
@@ -77,6 +79,27 @@ class SnapshotAgentTest
         assertEquals(List.of(15L, 15L), announced);
         assertEquals(17, retainedFrom, "where the frame of txid 16 stands");
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotPublishADivergedSnapshotOfTheSecondMarketAfterARestart(@TempDir final Path directory)
+    {
+        final FileSnapshotStore store = FileSnapshotStore.open(new SnapshotConfig(directory, 1, 0), errors::add);
+        start(store);
+        begin(1, 15);
+        begin(1, 15);
+        assertEquals(List.of(15L), announced);
+
+        final long otherEpoch = journal.markets().get(MARKET).chain().epoch(0) + 1;
+        final EpochChain other = new EpochChain();
+        other.add(otherEpoch, 1, 1, 101, 102);
+        other.establish(otherEpoch);
+        sharedStates.get(MARKET).new JournalAgentWriter().publishChain(other);
+        announced.clear();
+        start(store);
+
+        assertEquals(List.of(), store.list(MARKET));
+        assertEquals(-1, announced.indexOf(15L));
     }
 
     /** An earlier release has stored a head without content as a snapshot. No newer snapshot would ever follow it. */

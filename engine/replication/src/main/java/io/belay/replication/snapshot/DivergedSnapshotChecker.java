@@ -61,6 +61,7 @@ public final class DivergedSnapshotChecker
     public void add(final MarketDefinition market)
     {
         markets.add(new CheckedMarket(market, sharedStates.get(market.marketId())));
+        checkedChangeCount = -1;
     }
 
     public void doWork()
