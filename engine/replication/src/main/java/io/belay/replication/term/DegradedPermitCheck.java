@@ -14,6 +14,8 @@ final class DegradedPermitCheck
     private final MarketOwnership market;
     private final ReplicaSlot local;
     private final Arbiter arbiter;
+    /** The immutable chain for which the standby has released the permit, unless another request has followed. */
+    private EpochChain releasedChain;
 
     DegradedPermitCheck(final MarketOwnership market, final ReplicaSlot local, final Arbiter arbiter)
     {
@@ -28,6 +30,8 @@ final class DegradedPermitCheck
      */
     boolean isHeldBy(final long journalId, final EpochChain chain)
     {
+        releasedChain = null;
+
         return chain.mayGoAlone(journalId) ||
             (chain.mayBeLetAlone(journalId) && arbiter.tryAcquirePermit(market.log().marketId(), journalId, chain));
     }
@@ -52,9 +56,20 @@ final class DegradedPermitCheck
      */
     void release(final long journalId, final EpochChain chain)
     {
+        releasedChain = null;
         if (Alone.ARBITER == market.definition.alone())
         {
             arbiter.releasePermit(market.log().marketId(), journalId, chain);
+        }
+    }
+
+    /** Like {@link #release}, for a chain that the journal has published. A repetition costs nothing, and does not allocate. */
+    void releaseOnce(final long journalId, final EpochChain publishedChain)
+    {
+        if (publishedChain != releasedChain)
+        {
+            release(journalId, publishedChain);
+            releasedChain = publishedChain;
         }
     }
 }

@@ -69,7 +69,7 @@ final class FailoverCandidate
         final long unresponsiveTicks = liveness.ticksSinceHeard(ownerNodeId);
         if (liveness.wasHeard(ownerNodeId) && unresponsiveTicks <= LocalDiskMonitor.CHECKS_PER_HEARTBEAT && 2 == chain.w(newest))
         {
-            permit.release(chain.standbyJournalId(newest), chain);
+            permit.releaseOnce(chain.standbyJournalId(newest), chain);
         }
 
         lastAttemptTicks = unresponsiveTicks < lastAttemptTicks ? 0 : lastAttemptTicks;
