@@ -19,9 +19,8 @@ final class OwnerLocator
     /** Added to the query interval for each market, which limits a node to 10,000 queries per second with 1,000 markets. */
     private static final long INTERVAL_PER_MARKET_NS = 100_000;
     private static final long PROBE_INTERVAL_NS = 100_000_000;
-    private static final long PROBE_INTERVAL_NS_MAX = 500_000_000;
-    /** The least interval per market for queries that only confirm an owner, which may be busy with recovering those markets. */
-    private static final long PROBE_INTERVAL_PER_MARKET_NS = 500_000;
+    /** Probes in between cover only a sample of an owner's markets, because it may be busy with recovering them. */
+    private static final long FULL_PROBE_INTERVAL_NS = 500_000_000;
     private static final long PREPARE_NS = 100_000_000;
 
     /** How long a search waits for all nodes before it believes one that names an unreachable owner. */
@@ -38,11 +37,11 @@ final class OwnerLocator
     private final Consumer<Session> queryAction = this::query;
     private boolean isStarted;
     private boolean isPreparing;
-    private boolean isFullRoundDue;
     private long preparedNs;
     private long nowNs;
     private long nextQueryNs;
     private long nextProbeNs;
+    private long nextFullProbeNs;
     private long lastOpenNs;
     private long lastSearchNs;
 
@@ -67,6 +66,7 @@ final class OwnerLocator
         lastOpenNs = timeNs;
         nextQueryNs = timeNs;
         nextProbeNs = timeNs;
+        nextFullProbeNs = timeNs;
     }
 
     Market market(final long id)
@@ -125,7 +125,7 @@ final class OwnerLocator
     {
         market.ownerLocation().onOwnerLost(timeNs);
         startSearch(market, timeNs);
-        queryNow(timeNs);
+        nextQueryNs = timeNs;
     }
 
     /** Starts probing an unresponsive node, which may have died and lost its markets to another node. Rate limited. */
@@ -136,19 +136,19 @@ final class OwnerLocator
             return;
         }
 
-        nextProbeNs = timeNs + probeIntervalNs(markets.size());
+        nextProbeNs = timeNs + PROBE_INTERVAL_NS;
+        final int limit = timeNs - nextFullProbeNs >= 0 ? Integer.MAX_VALUE : QueryPacer.SAMPLE_SIZE;
+        int count = 0;
         for (final Market market : markets.values())
         {
-            if (market.ownerLocation().isAt(session))
+            if (count < limit && market.ownerLocation().isAt(session))
             {
                 startSearch(market, timeNs);
+                count++;
             }
         }
-    }
 
-    private static long probeIntervalNs(final int marketCount)
-    {
-        return Math.max(PROBE_INTERVAL_NS, Math.min(PROBE_INTERVAL_NS_MAX, marketCount * PROBE_INTERVAL_PER_MARKET_NS));
+        nextFullProbeNs = count > QueryPacer.SAMPLE_SIZE ? timeNs + FULL_PROBE_INTERVAL_NS : nextFullProbeNs;
     }
 
     /** Notes that a market's owner has refused an append for lack of replicas, or leaves one waiting. */
@@ -170,10 +170,9 @@ final class OwnerLocator
         }
     }
 
-    /** Makes the next query due immediately, because an owner has been lost or a node has become available. */
+    /** Makes the next query due immediately, because another node has become available. */
     void queryNow(final long timeNs)
     {
-        isFullRoundDue = true;
         nextQueryNs = timeNs;
     }
 
@@ -207,7 +206,6 @@ final class OwnerLocator
         }
 
         sessions.forEachOpen(queryAction);
-        isFullRoundDue = false;
         lastOpenNs = sessions.isAnyOpen() ? timeNs : lastOpenNs;
         if (!searchedMarkets.isEmpty())
         {
@@ -279,22 +277,31 @@ final class OwnerLocator
             return;
         }
 
-        final boolean isFullRound = session.pacer().beginRound() || isFullRoundDue;
+        final boolean isFullRound = session.pacer().isFullRoundDue();
+        int dueCount = 0;
         int sentCount = 0;
         for (int i = searchedMarkets.size() - 1; i >= 0; i--)
         {
             final Market market = searchedMarkets.get(i);
             final OwnerLocation location = market.ownerLocation();
             final boolean isDue = location.needsAllNodes(nowNs) ?
-                isFullRound || session.pacer().isInSample(i, searchedMarkets.size()) : location.isAt(session);
+                isFullRound || isJustLost(location) || session.pacer().isInSample(i, searchedMarkets.size()) :
+                location.isAt(session);
+            dueCount += isDue ? 1 : 0;
             sentCount += isDue && session.openMarket(Session.DISCOVERY_ID, market) ? 1 : 0;
         }
 
-        session.pacer().endRound(sentCount);
+        session.pacer().endRound(sentCount, isFullRound && sentCount == dueCount);
         if (sentCount > 0)
         {
             session.onQueried(nowNs);
         }
+    }
+
+    /** Such a market cannot wait for its turn in the sample, because its search soon believes the responses that it has. */
+    private boolean isJustLost(final OwnerLocation location)
+    {
+        return null == location.session() && nowNs - location.lostNs() < RESPONSES_TIMEOUT_NS;
     }
 
     private boolean isOwner(final Session session)

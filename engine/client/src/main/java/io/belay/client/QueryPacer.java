@@ -6,20 +6,16 @@ package io.belay.client;
  */
 final class QueryPacer
 {
-    private static final int SAMPLE_SIZE = 64;
+    static final int SAMPLE_SIZE = 64;
 
     private long sampleStart;
     private boolean hasClaimed;
     /** The responses that the last round larger than a sample still awaits. Those to later samples make up for lost ones. */
     private int unansweredCount;
 
-    /** Begins a round of queries, and returns whether it should cover all markets. */
-    boolean beginRound()
+    boolean isFullRoundDue()
     {
-        final boolean isFull = hasClaimed && 0 == unansweredCount;
-        hasClaimed &= !isFull;
-
-        return isFull;
+        return hasClaimed && 0 == unansweredCount;
     }
 
     boolean isInSample(final int index, final int marketCount)
@@ -27,10 +23,11 @@ final class QueryPacer
         return Math.floorMod(index - sampleStart, marketCount) < SAMPLE_SIZE;
     }
 
-    void endRound(final int sentCount)
+    void endRound(final int sentCount, final boolean hasCoveredAll)
     {
+        hasClaimed &= !hasCoveredAll;
         sampleStart += SAMPLE_SIZE;
-        unansweredCount = sentCount > SAMPLE_SIZE ? sentCount : unansweredCount;
+        unansweredCount = sentCount > SAMPLE_SIZE || 0 == sentCount ? sentCount : unansweredCount;
     }
 
     void onResponse(final boolean isNewOwner)
