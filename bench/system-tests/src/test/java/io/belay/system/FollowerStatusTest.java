@@ -186,6 +186,23 @@ class FollowerStatusTest
         await(1, "follower +FOREIGN ", () -> status(GAMMA));
     }
 
+    @Test
+    void shouldShowAFollowerThatIsTheOwnerInAnotherCluster()
+    {
+        final RunningNode other = cluster.start(GAMMA, "belay.market.owner", GAMMA, "belay.market.followers", ALPHA);
+        final RunningNode otherStandby = cluster.start(BETA, "belay.market.owner", GAMMA, "belay.market.followers", ALPHA,
+            "belay.dir", directory.resolve("other").toString());
+        other.awaitOwner(BTC, 2);
+        other.crash();
+        otherStandby.crash();
+        cluster.start(BETA);
+        cluster.start(ALPHA).awaitOwner(BTC, 2);
+        cluster.start(GAMMA);
+
+        await(1, "\ngamma +" + BTC + " +FOREIGN ", () -> status(ALPHA));
+        await(1, "alpha and gamma both own it.*2 OWNERS", this::clusterStatus);
+    }
+
     private static void awaitStale(final BelayReader reader, final boolean isStale)
     {
         Await.until("the reader's staleness is " + isStale, () ->

@@ -48,6 +48,14 @@ public record MarketView(
         final NodeStatus.Market row = owners.get(0).getValue();
         final String standby = owner.equals(row.standby()) ? "" : row.standby();
         final String other = standby.isEmpty() ? "its standby" : standby;
+        if (owners.size() > 1 && (isForeignTo(row, owners.get(1).getKey()) || isForeignTo(owners.get(1).getValue(), owner)))
+        {
+            return new MarketView(name, owner, standby, "2 OWNERS", row, "",
+                acceptsAppends(row) ? ClusterHealth.AT_RISK : ClusterHealth.DOWN, owner + " and " + owners.get(1).getKey() +
+                " both own it, with the journals of different clusters, and either may be the wrong one: compare them with " +
+                "'belay status', and stop the wrong node");
+        }
+
         if (!acceptsAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
@@ -75,6 +83,12 @@ public record MarketView(
             "running degraded (W=1) on " + owner +
                 (standby.isEmpty() ? ": add a standby with 'belay assign'" : " until " + standby + " has caught up")) :
             new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.WELL, "");
+    }
+
+    private static boolean isForeignTo(final NodeStatus.Market row, final String node)
+    {
+        return row.followers().stream()
+            .anyMatch((each) -> node.equals(each.name()) && MarketFollower.State.FOREIGN == each.state());
     }
 
     /**

@@ -105,7 +105,10 @@ final class MarketFeed
     {
         final long committed = sharedState.watermarks().committedPosition();
         final EpochChain current = sharedState.chain();
-        report.update(status.state(), status.durablePosition(), status.durableTxid(), committed, nowNs);
+        // A node that owns the market in its own history does not report that it belongs to another cluster.
+        final boolean isForeign = CommonPoint.isOtherCluster(CommonPoint.origin(current), status.originJournalId());
+        report.update(
+            isForeign ? FollowerState.FOREIGN : status.state(), status.durablePosition(), status.durableTxid(), committed, nowNs);
         sampleLag(nowNs);
         queue.shrink();
         if (!sharedState.isOwned() || report.nodeId() == sharedState.replicaNodeId())
