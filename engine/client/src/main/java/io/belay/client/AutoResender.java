@@ -11,10 +11,13 @@ final class AutoResender
     private static final long PAUSE_NS = 5_000_000;
     /** Limits the probes of all markets to 5,000 a second, which would otherwise delay the node's recovery of many markets. */
     private static final long PROBE_INTERVAL_NS = 200_000;
+    private static final int FEW_MARKETS_MAX = 128;
+    private static final long SEARCH_INTERVAL_NS = 2_000_000;
 
     private final InFlight inFlight;
     private final ResendBuffer frames;
     private long count;
+    private long searchedNs;
     private long lastProbeNs;
     private boolean hasProbed;
 
@@ -96,9 +99,15 @@ final class AutoResender
         market.resendGate().restart(nowNs);
     }
 
-    /** Resends the appends that are due, in sequence order. */
-    void step(final long nowNs)
+    /** Resends the appends that are due, in sequence order. With many markets, finding them is too slow for every poll. */
+    void step(final long nowNs, final int marketCount)
     {
+        if (marketCount > FEW_MARKETS_MAX && Math.abs(nowNs - searchedNs) < SEARCH_INTERVAL_NS)
+        {
+            return;
+        }
+
+        searchedNs = nowNs;
         boolean hasCapacity = inFlight.dueCount() > 0;
         for (long sequence = inFlight.oldest(); hasCapacity && sequence < inFlight.nextSequence(); sequence++)
         {

@@ -261,7 +261,7 @@ final class ClientCore implements Session.Listener
             if (null != autoResender)
             {
                 resendDueRetries(nowNs); // Retries go first because they are older than the appends in flight.
-                autoResender.step(nowNs);
+                autoResender.step(nowNs, ownerLocator.marketCount());
             }
 
             if (ownerLocator.isIsolated(nowNs))

@@ -74,6 +74,11 @@ final class OwnerLocator
         return markets.get(id);
     }
 
+    int marketCount()
+    {
+        return markets.size();
+    }
+
     void add(final Market market)
     {
         markets.put(market.id(), market);

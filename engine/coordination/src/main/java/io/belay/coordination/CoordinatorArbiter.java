@@ -56,7 +56,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private final FileReporter files;
     private boolean isRequestPending;
     private int pendingCount;
-    /** Where the pass over the markets continues after back pressure, so that retries cannot starve the last markets. */
+    /** Where the round of requests continues after back pressure, so that retries cannot starve the last markets. */
     private int resumeIndex;
 
     /**

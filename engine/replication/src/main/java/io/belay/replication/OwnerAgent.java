@@ -48,10 +48,11 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class OwnerAgent implements Agent
 {
-    /** Maximum number of client messages polled from one stream in a duty cycle. */
+    /** Maximum number of client messages polled from one stream in a duty cycle, unless many markets are changing. */
     public static final int APPEND_LIMIT = 64;
 
     private static final int ACK_LIMIT = 64;
+    private static final int REQUEST_LIMIT_MAX = 512;
 
     private final OwnerNode node;
     private final PeerNodes nodes;
@@ -410,8 +411,10 @@ public final class OwnerAgent implements Agent
         work += isQueuedFirst ? clients.admitQueued() : 0;
         if (null != appendStream && pollsRequests)
         {
-            final int requests = appendStream.poll(clientAdapter, APPEND_LIMIT) +
-                (null == remoteAppendStream ? 0 : remoteAppendStream.poll(remoteRequests, APPEND_LIMIT));
+            // A duty cycle visits every market that is changing its replicas, so more requests share that cost.
+            final int limit = Math.max(APPEND_LIMIT, Math.min(markets.activeCount(), REQUEST_LIMIT_MAX));
+            final int requests = appendStream.poll(clientAdapter, limit) +
+                (null == remoteAppendStream ? 0 : remoteAppendStream.poll(remoteRequests, limit));
             requestCount += requests;
             work += requests;
         }
