@@ -42,7 +42,7 @@ public final class FollowersCommand extends PartsBenchmark
 {
     private static final long TIMEOUT_NS_MIN = TimeUnit.MILLISECONDS.toNanos(300);
     private static final long TIMEOUT_NS_MAX = TimeUnit.SECONDS.toNanos(10);
-    private static final double FILL_MEGABYTES_PER_SECOND = 40;
+    private static final double FILL_MEGABYTES_PER_SECOND = 16;
     private static final double THIRD_NODE_SECONDS = 5;
 
     @QuickDefault("16")

@@ -38,7 +38,7 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
     private static final long SETTLE_MS = 1_000;
     private static final long QUERY_INTERVAL_MS = 100;
     private static final long QUERY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final double RESTART_SECONDS = 4;
+    private static final double RESTART_SECONDS = 11;
 
     @Override
     public double seconds(final int rounds)
