@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.ListingStep;
 import io.belay.files.internal.StorePoints;
 import io.belay.files.store.SegmentStore;
 
@@ -63,7 +64,7 @@ final class StoreRecoveryPoints
 
         try
         {
-            found = store.find(objects);
+            ListingStep.relistIfDeleted(() -> found = store.find(objects));
             problem = "";
             searched = uploads;
             searchedNs = nowNs;

@@ -9,6 +9,7 @@ import io.belay.files.store.SegmentStore;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +21,7 @@ class StoreRecoveryPointsTest implements StorePoints
     private final StoreRecoveryPoints store = new StoreRecoveryPoints(this, INTERVAL_NS);
     private RecoveryPoint inColdTier;
     private int searchCount;
+    private int mergeCount;
 
     @Override
     public List<String> markets()
@@ -31,6 +33,11 @@ class StoreRecoveryPointsTest implements StorePoints
     public Map<String, RecoveryPoint> find(final SegmentStore objects) throws IOException
     {
         searchCount++;
+        if (searchCount <= mergeCount)
+        {
+            throw new NoSuchFileException(searchCount + ".rest");
+        }
+
         if (null == inColdTier)
         {
             throw new IOException("no access");
@@ -70,6 +77,15 @@ class StoreRecoveryPointsTest implements StorePoints
         assertEquals(point(20, 0), updated(point(20, 0), INTERVAL_NS));
         assertEquals(point(20, 2100), updated(point(20, 2100), 9 * INTERVAL_NS));
         assertEquals(2, searchCount);
+    }
+
+    @Test
+    void shouldSearchAgainWhenAnotherMachineMergesAListedObject() throws IOException
+    {
+        inColdTier = point(10, 0);
+        mergeCount = 2;
+
+        assertEquals(point(10, 0), updated(point(10, 0), 0));
     }
 
     @Test

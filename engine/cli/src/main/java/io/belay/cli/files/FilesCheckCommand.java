@@ -26,6 +26,7 @@ import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.ListingStep;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
 import io.belay.files.pull.PublishedFileObjects;
@@ -143,7 +144,7 @@ final class FilesCheckCommand implements Callable<Integer>
         for (final Map.Entry<String, List<String>> each : stores.entrySet())
         {
             final StorePointFinder finder = new StorePointFinder(each.getKey(), each.getValue());
-            storePoints.putAll(finder.find(store));
+            ListingStep.relistIfDeleted(() -> storePoints.putAll(finder.find(store)));
             if (null != finder.point() && finder.point().lacksOverlap())
             {
                 spec.commandLine().getErr().println("belay: " + RebuildReport.overlapWarning(each.getKey()));

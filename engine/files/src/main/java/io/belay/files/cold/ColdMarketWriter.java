@@ -3,7 +3,6 @@ package io.belay.files.cold;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,12 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.ReadPosition;
+import io.belay.files.internal.ListingStep;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;
@@ -57,7 +56,6 @@ public final class ColdMarketWriter implements AutoCloseable
      * the interval ends.
      */
     private static final int STEPS = 10;
-    private static final int LISTINGS_MAX = 20;
 
     private final ColdTarget target;
     private final ColdConfig config;
@@ -95,12 +93,6 @@ public final class ColdMarketWriter implements AutoCloseable
     private boolean isOutdated;
     private boolean isRepair;
 
-    /** Lists objects, and then reads some of them. It can be repeated after a failure. */
-    private interface ListingStep
-    {
-        void run() throws IOException;
-    }
-
     /**
      * Creates a writer, which must be resumed before it is given entries.
      *
@@ -130,33 +122,7 @@ public final class ColdMarketWriter implements AutoCloseable
      */
     public void resume(final MarketHistory node, final boolean isRetired, final long nowNs) throws IOException
     {
-        relistIfDeleted(() -> resumeFromListing(node, isRetired, nowNs));
-    }
-
-    /**
-     * Repeats a step if another node's writer has merged or pruned an object after it was listed. An object that is missing twice
-     * in a row is an error.
-     */
-    private static void relistIfDeleted(final ListingStep step) throws IOException
-    {
-        String missing = null;
-        for (int attempt = 1; true; attempt++)
-        {
-            try
-            {
-                step.run();
-                return;
-            }
-            catch (final NoSuchFileException ex)
-            {
-                if (LISTINGS_MAX == attempt || Objects.equals(missing, ex.getFile()))
-                {
-                    throw ex;
-                }
-
-                missing = ex.getFile();
-            }
-        }
+        ListingStep.relistIfDeleted(() -> resumeFromListing(node, isRetired, nowNs));
     }
 
     private void resumeFromListing(final MarketHistory node, final boolean isRetired, final long nowNs) throws IOException
@@ -508,13 +474,13 @@ public final class ColdMarketWriter implements AutoCloseable
     public void doWork(final long nowNs, final boolean isOwner) throws IOException
     {
         final long partialDelayNs = isOwner ? config.intervalNs() - config.intervalNs() / STEPS : 2 * config.intervalNs();
-        relistIfDeleted(() -> write(nowNs, isOwner ? 0 : partialDelayNs, partialDelayNs));
+        ListingStep.relistIfDeleted(() -> write(nowNs, isOwner ? 0 : partialDelayNs, partialDelayNs));
     }
 
     /** Uploads everything that is missing without delay, for example before shutdown. */
     public void flush(final long nowNs) throws IOException
     {
-        relistIfDeleted(() -> write(nowNs, 0, 0));
+        ListingStep.relistIfDeleted(() -> write(nowNs, 0, 0));
     }
 
     private void write(final long nowNs, final long delayNs, final long partialDelayNs) throws IOException
