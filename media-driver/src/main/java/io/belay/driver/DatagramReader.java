@@ -20,7 +20,6 @@ final class DatagramReader
 {
     /** The kernel silently truncates coalesced datagrams that do not fit. */
     private static final int CAPACITY = 64 << 10;
-    private static final int READS_MAX = 64;
 
     /** The kernel coalesces at most this many datagrams. */
     private static final int COALESCED_MAX = 64;
@@ -52,11 +51,12 @@ final class DatagramReader
     }
 
     /** Returns the number of bytes read. A refused datagram costs one system call, rather than a duty cycle of the driver. */
-    <S extends ReceiveChannelEndpoint & Socket> int poll(final S socket)
+    <S extends ReceiveChannelEndpoint & Socket> int poll(final S socket, final SocketBacklog backlog)
     {
         int totalLength = 0;
         boolean expectsMore = true;
-        for (int i = 0; expectsMore && i < READS_MAX && totalLength < CAPACITY; i++)
+        int count = 0;
+        for (; expectsMore && count < SocketBacklog.READS_MAX && totalLength < CAPACITY; count++)
         {
             final InetSocketAddress from = socket.read(input);
             if (null == from)
@@ -67,8 +67,10 @@ final class DatagramReader
             source = from;
             final int length = input.position();
             totalLength += length;
-            expectsMore = !dispatchAll(socket, length) || length >= LONG_DATAGRAM_BYTES;
+            expectsMore = !dispatchAll(socket, length) || length >= LONG_DATAGRAM_BYTES || backlog.isSuspected();
         }
+
+        backlog.onPoll(count);
 
         return totalLength;
     }

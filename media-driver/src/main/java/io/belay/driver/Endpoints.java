@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.ThreadingMode;
@@ -18,6 +19,7 @@ import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.AeronException;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import io.belay.driver.seal.Datagram;
 import io.belay.driver.seal.DatagramDecryptor;
 import io.belay.driver.seal.DatagramEncryptor;
@@ -41,6 +43,7 @@ final class Endpoints
     private final LossRecovery recovery;
     private final UdpOffload offload;
     private final DatagramReader reader = new DatagramReader();
+    private final FeedbackReader feedbackReader = new FeedbackReader();
     private final ByteBuffer encryptedBatch;
     private final RoleGate gate;
     private final DatagramEncryptor senderEncryptor;
@@ -115,10 +118,14 @@ final class Endpoints
     }
 
     /** Sends data, setup and heartbeat frames. Receives status messages and NAKs. */
-    private final class SendEndpoint extends LossRecovery.SendingSocket
+    private final class SendEndpoint extends LossRecovery.SendingSocket implements FeedbackReader.Socket
     {
         private final DatagramDecryptor.Socket socket = null == link ? null : senderDecryptor.newSocket();
         private final RoleGate.Publications publications = null == link ? null : gate.new Publications();
+        private final SocketBacklog backlog = new SocketBacklog();
+        /** Null before the first status message, which is the only way to obtain it. */
+        private DriverConductorProxy conductor;
+        private boolean isDispatched;
         private boolean isMtuReported;
         private InetSocketAddress lastSource;
         private long emptyInBurst = DriverSocketListener.NO_BURST;
@@ -209,22 +216,65 @@ final class Endpoints
             }
         }
 
+        /** Dispatches a backlog itself, and then leaves only its size in the buffer, for Aeron's work count. */
         @Override
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
+            if (null == conductor || !backlog.isSuspected())
+            {
+                final InetSocketAddress source = read(buffer);
+                backlog.onPoll(null == source ? 0 : 1);
+
+                return source;
+            }
+
+            final int count = feedbackReader.drain(this, conductor);
+            backlog.onPoll(count);
+            buffer.clear().position(count);
+            isDispatched = count > 0;
+
+            return isDispatched ? lastSource : null;
+        }
+
+        @Override
+        public void onStatusMessage(
+            final StatusMessageFlyweight message,
+            final UnsafeBuffer buffer,
+            final int length,
+            final InetSocketAddress source,
+            final DriverConductorProxy conductorProxy)
+        {
+            conductor = conductorProxy;
+            super.onStatusMessage(message, buffer, length, source, conductorProxy);
+        }
+
+        @Override
+        public InetSocketAddress read(final ByteBuffer buffer)
+        {
             final long burst = socketListener.burst();
-            lastSource = DriverSocketListener.NO_BURST != burst && emptyInBurst == burst ? null : super.receive(buffer);
-            if (null == lastSource)
+            final InetSocketAddress source =
+                DriverSocketListener.NO_BURST != burst && emptyInBurst == burst ? null : super.receive(buffer);
+            if (null == source)
             {
                 emptyInBurst = burst;
             }
+            else
+            {
+                lastSource = source;
+            }
 
-            return lastSource;
+            return source;
         }
 
         @Override
         public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
         {
+            if (isDispatched)
+            {
+                isDispatched = false;
+                return false;
+            }
+
             final int frameLength = null == link ? length : socket.decrypt(buffer, length, lastSource);
 
             return DatagramDecryptor.REFUSED != frameLength &&
@@ -259,6 +309,7 @@ final class Endpoints
         private final boolean sharesThreadWithSender;
         private final boolean enforcesMarkets =
             SenderNames.ENFORCING_ALIAS.equals(udpChannel().channelUri().get(CommonContext.ALIAS_PARAM_NAME));
+        private final SocketBacklog backlog = new SocketBacklog();
         private boolean isCoalescing;
         private boolean isDispatched;
         private int skippedPolls;
@@ -297,7 +348,7 @@ final class Endpoints
             }
 
             skippedPolls = 0;
-            final int length = reader.poll(this);
+            final int length = reader.poll(this, backlog);
             buffer.clear().position(Math.min(length, buffer.capacity()));
             if (length > buffer.capacity())
             {

@@ -100,7 +100,8 @@ public final class RefusalMonitor
         causes.add(new Cause(Refusal.STALE, "are timestamped more than 5 minutes from this machine's time", "synchronize the " +
             "clocks of both machines; if they agree, old datagrams are being replayed"));
         causes.add(new Cause(Refusal.REPEATED, "are duplicates", "the network or an attacker is replaying them, or the sender " +
-            "was resumed from a machine image and its media driver must be restarted"));
+            "was resumed from a machine image and its media driver must be restarted, or this machine is so overloaded that " +
+            "it reads them seconds late"));
         causes.add(new Cause(Refusal.FORBIDDEN, "exceed the role of their secret", "the media driver's log names the secret; " +
             "correct the client, or its role in the secret file"));
     }
