@@ -276,10 +276,15 @@ final class Endpoints
             }
 
             final int frameLength = null == link ? length : socket.decrypt(buffer, length, lastSource);
-
-            return DatagramDecryptor.REFUSED != frameLength &&
+            final boolean isValid = DatagramDecryptor.REFUSED != frameLength &&
                 (null == link || publications.admitsFeedback(socket.secret(), buffer, frameLength)) &&
                 super.isValidFrame(buffer, frameLength);
+            if (!isValid)
+            {
+                socketListener.onRefused();
+            }
+
+            return isValid;
         }
 
         @Override
@@ -342,7 +347,8 @@ final class Endpoints
         public InetSocketAddress receive(final ByteBuffer buffer)
         {
             // Collecting a batch takes a duty cycle per datagram, each of which would otherwise cost a system call here.
-            if (sharesThreadWithSender && offload.isCollecting() && ++skippedPolls < DatagramBatch.COUNT_MAX)
+            if (sharesThreadWithSender && offload.isCollecting() && !backlog.isSuspected() &&
+                ++skippedPolls < DatagramBatch.COUNT_MAX)
             {
                 return null;
             }
