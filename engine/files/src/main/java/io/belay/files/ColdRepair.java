@@ -2,11 +2,13 @@ package io.belay.files;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -53,6 +55,7 @@ final class ColdRepair
     /** For each market, the gaps whose entries the node no longer has. */
     private final Map<String, Set<MarketCheck.MissingRange>> unrepairableGaps = new HashMap<>();
     private final Set<String> failingMarkets = new HashSet<>();
+    private final Map<String, String> missingObjects = new HashMap<>();
     /** The markets in the node's journal, read at most once per round of checks. */
     private Markets journal;
     private ColdTarget target;
@@ -92,7 +95,7 @@ final class ColdRepair
         }
         catch (final IOException | RuntimeException ex)
         {
-            if (failingMarkets.add(market))
+            if (!isListingOutdated(market, ex) && failingMarkets.add(market))
             {
                 context.log().log(WARNING,
                     "market '" + market + "' could not be repaired; retrying: " + SupervisedWorker.describe(ex));
@@ -100,6 +103,13 @@ final class ColdRepair
 
             return false;
         }
+    }
+
+    /** A writer may have merged an object since the check. That is a failure only if the next check lists the object again. */
+    private boolean isListingOutdated(final String market, final Exception failure)
+    {
+        return failure instanceof NoSuchFileException missing &&
+            !Objects.equals(missing.getFile(), missingObjects.put(market, missing.getFile()));
     }
 
     private boolean upload(final SupervisedWorker worker, final String market, final MarketCheck check, final long storedPosition)
