@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.internal.ListingStep;
+import io.belay.files.internal.listing.ListingStep;
 import io.belay.files.internal.StorePoints;
 import io.belay.files.store.SegmentStore;
 

@@ -26,7 +26,7 @@ import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.internal.ListingStep;
+import io.belay.files.internal.listing.ListingStep;
 import io.belay.files.pull.Announcement;
 import io.belay.files.pull.Manifest;
 import io.belay.files.pull.PublishedFileObjects;

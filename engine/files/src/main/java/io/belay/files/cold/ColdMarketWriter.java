@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 import io.belay.clock.Hlc;
 import io.belay.fanout.ReadPosition;
-import io.belay.files.internal.ListingStep;
+import io.belay.files.internal.listing.ListingStep;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.segment.PackedSegment;

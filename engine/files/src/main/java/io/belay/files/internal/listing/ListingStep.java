@@ -1,4 +1,4 @@
-package io.belay.files.internal;
+package io.belay.files.internal.listing;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
