@@ -69,6 +69,12 @@ public final class SharedMarketStates
         private volatile ReportedHistory reportedHistory;
         private final AtomicLong historyChangeCount;
 
+        /** Creates a state that belongs to no {@link SharedMarketStates}. */
+        public SharedState()
+        {
+            this(new AtomicLong());
+        }
+
         private SharedState(final AtomicLong historyChangeCount)
         {
             this.historyChangeCount = historyChangeCount;

@@ -53,6 +53,12 @@ public record Term(
         return new Term(Claim.HANDED, 1, previousOwnerNodeId, Alone.OWNER, previousOwnerNodeId, false, false);
     }
 
+    /** Returns {@link #releaseWiped(int, boolean)} without a forced promotion. */
+    public static Term releaseWiped(final int partnerNodeId)
+    {
+        return releaseWiped(partnerNodeId, false);
+    }
+
     /**
      * Returns a term at W=1 that releases an unreachable standby, because an operator has confirmed that its disk will be wiped.
      *
