@@ -27,6 +27,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -129,6 +130,7 @@ final class LossRecovery
         private final LossRecovery recovery;
         private final Long2ObjectHashMap<PublicationControl> controls = new Long2ObjectHashMap<>();
         private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+        private final SetupFlyweight setup = new SetupFlyweight();
 
         SendingSocket(
             final LossRecovery recovery,
@@ -165,11 +167,26 @@ final class LossRecovery
         public final int send(final ByteBuffer frame)
         {
             header.wrap(frame, frame.position(), frame.remaining());
+            if (HeaderFlyweight.HDR_TYPE_SETUP == header.headerType())
+            {
+                onSendingSetup();
+            }
+
             final boolean isData = HeaderFlyweight.HDR_TYPE_PAD == header.headerType() ||
                 (HeaderFlyweight.HDR_TYPE_DATA == header.headerType() && 0 != header.frameLength());
             final PublicationControl control = isData ? controls.get(compoundKey(header.sessionId(), header.streamId())) : null;
 
             return null == control ? transmit(frame) : control.send(header, frame);
+        }
+
+        private void onSendingSetup()
+        {
+            setup.wrap(header);
+            final PublicationControl control = controls.get(compoundKey(setup.sessionId(), setup.streamId()));
+            if (null != control)
+            {
+                control.onSendingSetup(setup);
+            }
         }
 
         @Override

@@ -15,6 +15,7 @@ import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.belay.transport.internal.QuickSetup;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersManager;
@@ -42,6 +43,9 @@ final class PublicationControl implements FlowControl
     private final Function<InetSocketAddress, BaseRtt> baseRtts;
     private BytesInFlight flight = new BytesInFlight(new BaseRtt());
     private LossRecovery.SendingSocket socket;
+
+    /** Null unless the channel has {@link QuickSetup#PARAMETER}. */
+    private SetupRepeater setupRepeater;
     private NanoClock clock;
     private AtomicCounter shortSends;
     private int sessionId;
@@ -91,6 +95,7 @@ final class PublicationControl implements FlowControl
         this.streamId = streamId;
         this.initialTermId = initialTermId;
         isMultiDestination = channel.isMultiDestination();
+        setupRepeater = channel.channelUri().containsKey(QuickSetup.PARAMETER) ? new SetupRepeater() : null;
         termBits = LogBufferDescriptor.positionBitsToShift(termLength);
         clock = context.senderCachedNanoClock();
         shortSends = context.systemCounters().get(SystemCounterDescriptor.SHORT_SENDS);
@@ -232,11 +237,34 @@ final class PublicationControl implements FlowControl
             listener.onTimerPending();
         }
 
+        if (null != setupRepeater && !isEos)
+        {
+            repeatSetup(senderPosition, nowNs);
+        }
+
         flight.onIdle();
         isIdle = !isBlocked;
         isBlocked = false;
 
         return flowControl.onIdle(nowNs, senderLimit, senderPosition, isEos);
+    }
+
+    /** Called for every setup frame, whereas Aeron calls {@link #onSetup} only for those that a receiver has asked for. */
+    void onSendingSetup(final SetupFlyweight setup)
+    {
+        if (null != setupRepeater)
+        {
+            setupRepeater.onSetup(setup, positionOf(setup.activeTermId(), setup.termOffset()), clock.nanoTime());
+        }
+    }
+
+    private void repeatSetup(final long senderPosition, final long nowNs)
+    {
+        final ByteBuffer frame = setupRepeater.poll(senderPosition, nowNs);
+        if (null != frame)
+        {
+            socket.transmit(frame);
+        }
     }
 
     private void requestRtt(final long nowNs)
@@ -280,6 +308,11 @@ final class PublicationControl implements FlowControl
         final int positionBitsToShift,
         final long nowNs)
     {
+        if (null != setupRepeater)
+        {
+            setupRepeater.onStatusMessage();
+        }
+
         if (receiverId != message.receiverId())
         {
             hasSeveralReceivers = isMultiDestination && 0 != receiverId && nowNs - statusNs < RECEIVER_TIMEOUT_NS;

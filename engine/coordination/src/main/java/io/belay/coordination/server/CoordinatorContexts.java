@@ -23,6 +23,7 @@ import io.aeron.driver.ThreadingMode;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Channels;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.QuickSetup;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
@@ -219,7 +220,7 @@ final class CoordinatorContexts
             .clusterMemberId(self.id())
             .clusterMembers(members.endpoints())
             .ingressChannel("aeron:udp")
-            .logChannel("aeron:udp?term-length=" + LOG_TERM_BYTES)
+            .logChannel(QuickSetup.mark("aeron:udp?term-length=" + LOG_TERM_BYTES))
             .replicationChannel(archiveChannel)
             .leaderHeartbeatTimeoutNs(HEARTBEAT_TIMEOUT_NS)
             .leaderHeartbeatIntervalNs(HEARTBEAT_INTERVAL_NS)

@@ -23,6 +23,7 @@ import io.belay.transport.Channels;
 import io.belay.transport.HostAddress;
 import io.belay.transport.TransportException;
 import io.belay.transport.internal.DatagramSize;
+import io.belay.transport.internal.QuickSetup;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -332,7 +333,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
             .aeron(driver.aeron())
             .ownsAeronClient(false)
             .clientName("belay-group")
-            .ingressChannel("aeron:udp?term-length=" + TERM_BYTES + "|mtu=" + DatagramSize.ANY_PATH_BYTES)
+            .ingressChannel(QuickSetup.mark("aeron:udp?term-length=" + TERM_BYTES + "|mtu=" + DatagramSize.ANY_PATH_BYTES))
             .ingressEndpoints(String.join(",", endpoints))
             .egressChannel(Channels.udp(responseHost + responseAddress))
             .egressStreamId(RESPONSE_STREAM_ID)
