@@ -121,6 +121,7 @@ is_demo_of_feature()
 #   VerifyShared... A damaged class data archive would crash the JVM. With this flag it is ignored, and with -Xlog silently.
 #   UsePerfData     Off: the JVM writes these statistics to a mapped file, which can stall it at any time.
 #   ...disabledSch. Empty: Java otherwise refuses to send the password in HTTPS_PROXY to the proxy.
+#   sbe.enable...   Off: the codecs would check the order of every field access, which finds programming errors in tests.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the cost of the checks is not measurable.
 # Opens and exports are in the jar's manifest. The unsafe memory access flag cannot go there, and Java before 23 rejects it.
 launch()
@@ -176,5 +177,5 @@ launch()
         ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off'} \
         -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
-        ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
+        -Dsbe.enable.precedence.checks=false ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
 }
