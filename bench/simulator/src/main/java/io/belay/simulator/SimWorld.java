@@ -119,6 +119,19 @@ final class SimWorld implements AutoCloseable
         }
     }
 
+    /** Adds markets with the replicas of the first one. Must be called before the nodes start. */
+    void addMarketsOfAlpha(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            addMarket("MARKET-" + i, ALPHA, BETA);
+            ledger.add(markets.get(markets.size() - 1));
+        }
+
+        histories.clear();
+        nodes.forEach((node) -> histories.add(new SimHistory(node.nodeId, ledger, node.disk.journal())));
+    }
+
     private void addMarket(final String name, final int ownerNodeId, final int standbyNodeId)
     {
         final int w = SimNode.NO_NODE == standbyNodeId ? 1 : 2;

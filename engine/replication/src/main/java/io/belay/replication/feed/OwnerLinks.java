@@ -114,7 +114,8 @@ public final class OwnerLinks
 
     private boolean expire(final OwnerLink link, final long nowNs)
     {
-        final boolean hasExpired = link.expire(nowNs, node.config().replicaTimeoutNs());
+        final boolean hasExpired =
+            link.expire(nowNs, node.config().replicaTimeoutNs() + node.timeoutExtensionNs(link.silenceNs(nowNs), nowNs));
         if (hasExpired)
         {
             link.unresponsiveMessage = link.describeSilence();

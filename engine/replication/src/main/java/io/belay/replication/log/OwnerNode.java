@@ -12,7 +12,8 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class OwnerNode
 {
-    private static final long CHANGE_NS_PER_100_MARKETS = 400_000_000;
+    private static final long CHANGE_NS_PER_100_MARKETS = 100 * ChangeBacklog.NS_PER_CHANGE;
+    private static final long EXTENSION_NS_MAX = 5_000_000_000L;
 
     private final OwnerConfig config;
     private final MarketReports marketReports = new MarketReports(this::reportCondition);
@@ -22,6 +23,7 @@ public final class OwnerNode
     private final ClearableErrorHandler errorHandler;
     private final Crc32c payloadCrc = new Crc32c();
     private final LocalDiskMonitor disk;
+    private final ChangeBacklog backlog;
     private long nextSession;
     /** Shared by all markets, so that it stays in the CPU cache. */
     final EntryNumbers nextEntry = new EntryNumbers();
@@ -54,6 +56,7 @@ public final class OwnerNode
         this.clock = clock;
         this.errorHandler = errorHandler;
         disk = new LocalDiskMonitor(config, sharedStates);
+        backlog = new ChangeBacklog(nanoClock.nanoTime());
         nextSession = instance;
     }
 
@@ -133,5 +136,22 @@ public final class OwnerNode
     public long massChangeNs()
     {
         return CHANGE_NS_PER_100_MARKETS * (marketCount / 100);
+    }
+
+    /** Records a step in a change of the replicas of a market with followers, whichever node owns it. */
+    public void onReplicasChanging()
+    {
+        backlog.add(nanoTime(), extensionLimitNs());
+    }
+
+    /** Returns how much to add to the timeout of a silent node, because it may only be busy with the changes of many markets. */
+    public long timeoutExtensionNs(final long silenceNs, final long nowNs)
+    {
+        return Math.min(extensionLimitNs(), backlog.delayNs(nowNs - silenceNs + 2 * config.heartbeatIntervalNs()));
+    }
+
+    private long extensionLimitNs()
+    {
+        return Math.min(massChangeNs(), EXTENSION_NS_MAX);
     }
 }

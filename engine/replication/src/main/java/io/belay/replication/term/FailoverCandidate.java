@@ -26,9 +26,14 @@ final class FailoverCandidate
     private final PeerNodes nodes;
     private final OwnerLivenessTracker liveness;
     private final DegradedPermitCheck permit;
+    private final long tickNs;
     private final long timeoutTicks;
+    private EpochChain lastChain;
     private long lastHeartbeatCount;
     private long lastAttemptTicks;
+
+    /** Stays set while the owner is silent, so that the takeover of the first markets does not postpone that of the others. */
+    private boolean hasTimedOut;
 
     FailoverCandidate(final MarketOwnership market, final OwnerNode node, final PeerNodes nodes, final DegradedPermitCheck permit)
     {
@@ -37,7 +42,7 @@ final class FailoverCandidate
         this.nodes = nodes;
         this.permit = permit;
         liveness = nodes.liveness;
-        final long tickNs = Math.max(1, node.config().heartbeatIntervalNs() / LocalDiskMonitor.CHECKS_PER_HEARTBEAT);
+        tickNs = Math.max(1, node.config().heartbeatIntervalNs() / LocalDiskMonitor.CHECKS_PER_HEARTBEAT);
         timeoutTicks = (market.definition.failoverAfterNs() + tickNs - 1) / tickNs;
     }
 
@@ -59,6 +64,12 @@ final class FailoverCandidate
 
         final int ownerNodeId = market.lastKnownOwnerNodeId();
         final EpochChain chain = sharedState.chain();
+        if (chain != lastChain && market.definition.hasFollowers())
+        {
+            lastChain = chain;
+            node.onReplicasChanging();
+        }
+
         final int newest = chain.newestEstablished();
         final boolean isCandidate = node.id() != ownerNodeId && newest >= 0 && node.id() == chain.standbyNodeId(newest);
         if (!isCandidate || node.disk().isStalled() || sharedState.newestReportedEpoch() > chain.epoch(newest))
@@ -77,10 +88,16 @@ final class FailoverCandidate
             2 * lastAttemptTicks);
         if (2 * unresponsiveTicks < limit)
         {
+            hasTimedOut = false;
             return false;
         }
 
         probe(ownerNodeId);
+        if (mayOwnerBeBusy(unresponsiveTicks, limit))
+        {
+            return false;
+        }
+
         final boolean holdsPermit = permit.isHeldBy(chain.standbyJournalId(newest), chain); // Request it early.
         if (unresponsiveTicks < limit || !holdsPermit)
         {
@@ -90,6 +107,15 @@ final class FailoverCandidate
         lastAttemptTicks = unresponsiveTicks; // Doubles the timeout, in case the journal rejects the takeover.
 
         return true;
+    }
+
+    /** With many markets, the permits are not requested early either, because every late heartbeat would cause a flood. */
+    private boolean mayOwnerBeBusy(final long unresponsiveTicks, final long limitTicks)
+    {
+        hasTimedOut = hasTimedOut || 0 == node.massChangeNs() || !market.definition.hasFollowers() ||
+            unresponsiveTicks >= limitTicks + node.timeoutExtensionNs(unresponsiveTicks * tickNs, node.nanoTime()) / tickNs;
+
+        return !hasTimedOut;
     }
 
     /**

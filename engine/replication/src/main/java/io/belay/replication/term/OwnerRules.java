@@ -97,9 +97,15 @@ final class OwnerRules
     /**
      * Requests the permit once the standby has been silent for half its timeout, so that a swap does not wait for the
      * coordinators, and releases it if the standby responds. Called at every liveness check while the market is live at W=2.
+     * With many markets, the requests that every late heartbeat would cause cost more than they gain.
      */
     void prepareSwap(final long nowNs)
     {
+        if (node.massChangeNs() > 0)
+        {
+            return;
+        }
+
         final int standbyNodeId = market.term.partnerNodeId();
         final boolean isSilent = links.to(standbyNodeId).silenceNs(nowNs) >
             Math.max(node.config().replicaTimeoutNs() / 2, 2 * node.config().heartbeatIntervalNs());

@@ -353,6 +353,11 @@ final class TermStateMachine
     private int transitionTo(final OwnerState next)
     {
         market.transitionTo(next);
+        if (market.definition.hasFollowers())
+        {
+            node.onReplicasChanging();
+        }
+
         node.events.onState(log.marketId(), market.reportedState(), market.problem());
         if (OwnerState.LIVE == next)
         {
