@@ -38,6 +38,10 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     /** The limit of the back-off while another node holds the permit. Every request takes space in the coordinators' log. */
     private static final long RETRY_NS_MAX = 5_000_000_000L;
 
+    /** With more markets, a visit to all of them is too slow for every duty cycle. */
+    private static final int FEW_MARKETS_MAX = 100;
+    private static final long VISIT_INTERVAL_NS = 10_000_000;
+
     private final int nodeId;
     private final ReplicatedLog log;
     private final RequestWindow permitWindow;
@@ -56,6 +60,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private final FileReporter files;
     private boolean isRequestPending;
     private int pendingCount;
+    private long visitedNs;
+    private boolean hasProgressed;
+    private volatile boolean hasNewRequests;
     /** Where the round of requests continues after back pressure, so that retries cannot starve the last markets. */
     private int resumeIndex;
 
@@ -95,13 +102,17 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     @Override
     public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
     {
-        return permitRequest(marketId).requestPermit(journalId, chain);
+        final boolean isHeld = permitRequest(marketId).requestPermit(journalId, chain);
+        hasNewRequests = true;
+
+        return isHeld;
     }
 
     @Override
     public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
     {
         permitRequest(marketId).releasePermit(journalId, chain);
+        hasNewRequests = true;
     }
 
     /**
@@ -129,10 +140,23 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         int work = log.poll(onResponse);
         final long nowNs = clock.nanoTime();
         work += files.send(fileWindow, nowNs);
-        work += sendPermitRequests(nowNs);
+        if (permitRequests.size() <= FEW_MARKETS_MAX || isVisitDue(nowNs))
+        {
+            visitedNs = nowNs;
+            hasNewRequests = false;
+            final boolean isResuming = resumeIndex > 0;
+            work += sendPermitRequests(nowNs);
+            hasProgressed = isResuming && 0 == resumeIndex; // The next round begins at once.
+        }
+
         isRequestPending = !files.isIdle() || pendingCount > 0;
 
         return work;
+    }
+
+    private boolean isVisitDue(final long nowNs)
+    {
+        return hasProgressed || ((hasNewRequests || pendingCount > 0) && Math.abs(nowNs - visitedNs) >= VISIT_INTERVAL_NS);
     }
 
     private int sendPermitRequests(final long nowNs)
@@ -201,6 +225,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             if (null != permitRequest)
             {
                 permitRequest.applyResponse(response);
+                hasProgressed = true;
             }
         }
     }

@@ -90,6 +90,11 @@ public final class FileReporter
 
     int send(final ReplicatedLog log, final long nowNs)
     {
+        if (isIdle())
+        {
+            return 0; // Even an empty map is slow to iterate, once it has held all markets.
+        }
+
         for (final Long marketId : List.copyOf(changes.keySet()))
         {
             final Report report = changes.remove(marketId);

@@ -21,7 +21,7 @@ final class RecentRecords
     static final int MARKS = 64;
     static final int INTERVAL_BYTES_MIN = 256 << 10;
     /** A mark visits all markets, so the interval grows with their number, and the cost per byte does not. */
-    private static final int INTERVAL_BYTES_PER_MARKET = 2 << 10;
+    private static final int INTERVAL_BYTES_PER_MARKET = 512;
 
     private final AtomicLongArray sequences = new AtomicLongArray(MARKS);
     private final AtomicLongArray offsets = new AtomicLongArray(MARKS);

@@ -36,6 +36,8 @@ public final class CatchUp implements CatchUpReader.Handler
      * Maximum number of unacknowledged resent entries per market. Live entries of the standby's other markets queue behind them.
      */
     private static final int UNACKED_MAX = 8192;
+    private static final int REWIND_MARKETS_MIN = 16;
+    private static final int REWIND_ENTRIES_MAX = 16 * READ_LIMIT;
     private static final long SUSPENSION_NS_MAX = 10_000_000_000L;
 
     private final Journal journal;
@@ -213,6 +215,11 @@ public final class CatchUp implements CatchUpReader.Handler
             }
         }
 
+        if (shouldRewind() && !beginPass())
+        {
+            return 0;
+        }
+
         int count = 0;
         sentBytes = 0;
         try
@@ -232,6 +239,29 @@ public final class CatchUp implements CatchUpReader.Handler
         endCycle();
 
         return count;
+    }
+
+    /**
+     * Returns whether the waiting markets should join a pass that is near the journal's end. In a swap of many markets, they
+     * would otherwise wait for a round trip of each earlier group. The markets of the pass skip what they have sent.
+     */
+    private boolean shouldRewind()
+    {
+        if (waiting.size() < REWIND_MARKETS_MIN || null != reader.damage() || !isNearEndOfJournal() ||
+            !waiting.get(0).feed.link().hasAnnouncedFollowers)
+        {
+            return false;
+        }
+
+        for (int i = 0; i < waiting.size(); i++)
+        {
+            if (reader.nextSequence() - waiting.get(i).fromSequence > REWIND_ENTRIES_MAX)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /** Returns whether all entries that have been read are in the stream. Only then may live entries follow them. */
@@ -267,7 +297,7 @@ public final class CatchUp implements CatchUpReader.Handler
 
     private boolean beginPass()
     {
-        long fromSequence = Long.MAX_VALUE;
+        long fromSequence = items.isEmpty() ? Long.MAX_VALUE : reader.nextSequence();
         for (final Item item : waiting)
         {
             fromSequence = Math.min(fromSequence, item.fromSequence);
