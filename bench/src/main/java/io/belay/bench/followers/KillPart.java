@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.belay.bench.audit.JournalFrames;
+import io.belay.bench.compare.WarmUp;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.result.FollowerGoals;
@@ -38,12 +39,15 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
     private static final long SETTLE_MS = 1_000;
     private static final long QUERY_INTERVAL_MS = 100;
     private static final long QUERY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final int WARMUP_FACTOR = 6;
     private static final double RESTART_SECONDS = 11;
 
     @Override
     public double seconds(final int rounds)
     {
-        return warmup.seconds() + killCount(rounds) * (timeout.seconds() + RESTART_SECONDS + (isTimed() ? SETTLE_MS / 1e3 : 0));
+        final double settleSeconds = (isTimed() ? SETTLE_MS / 1e3 : 0) + (markets > 1 ? WARMUP_FACTOR * warmup.seconds() : 0);
+
+        return warmup.seconds() + killCount(rounds) * (timeout.seconds() + RESTART_SECONDS + settleSeconds);
     }
 
     @Override
@@ -97,11 +101,21 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
 
     private void kill(
         final Trio trio, final GroupMembers coordinators, final SteadyClient client, final PartRecorder notes, final int index)
-        throws RunException, InterruptedException
+        throws RunException, IOException, InterruptedException
     {
         final LocalCluster cluster = trio.cluster();
+        if (markets > 1)
+        {
+            warmUp(client, notes);
+        }
+
         trio.awaitCopies();
         final String leader = Trio.NODES.get(awaitLeader(cluster, coordinators).id());
+        if (isTimed() && !trio.awaitCurrentCopies())
+        {
+            notes.found().warnings().add(name + ": a node was seconds behind at kill " + (index + 1));
+        }
+
         TimeUnit.MILLISECONDS.sleep(isTimed() ? SETTLE_MS : 0);
 
         final boolean isOwner = 0 == index % 2;
@@ -122,6 +136,25 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
             (client.acks().resumedNs() - killNs) / 1e6, "ms",
             "kill of the " + (isOwner ? "owner" : "standby") + (victim.equals(leader) ? " and the leading coordinator" : ""));
         cluster.start(victim);
+    }
+
+    /** With many markets, the JIT compiler of a node that has just started needs minutes of a shared CPU. */
+    private void warmUp(final SteadyClient client, final PartRecorder notes)
+        throws RunException, IOException, InterruptedException
+    {
+        final WarmUp result = WarmUp.run(() ->
+        {
+            client.setPaused(false);
+            TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
+            client.setPaused(true);
+
+            return TimeUnit.MILLISECONDS.toNanos(SETTLE_MS);
+        }, WARMUP_FACTOR * warmup.ns());
+        client.setPaused(false);
+        if (!result.isComplete())
+        {
+            notes.found().warnings().add(name + ": " + result.text("--warmup"));
+        }
     }
 
     /** Waits until all coordinators take part, because the next kill would otherwise leave no majority. */

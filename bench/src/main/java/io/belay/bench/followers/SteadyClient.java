@@ -28,6 +28,7 @@ final class SteadyClient implements AutoCloseable
     private final BelayClient client;
     private final AckLog acks;
     private volatile boolean isAppending = true;
+    private volatile boolean isPaused;
     private volatile boolean isClosed;
     private volatile String failure;
 
@@ -50,6 +51,12 @@ final class SteadyClient implements AutoCloseable
     {
         thread.start();
         await("a market has acknowledged nothing", acks::hasAllMarkets);
+    }
+
+    /** The appends of a pause are left out, and not made up for. */
+    void setPaused(final boolean value)
+    {
+        isPaused = value;
     }
 
     void stopAppending()
@@ -113,7 +120,11 @@ final class SteadyClient implements AutoCloseable
         while (!isClosed && (isAppending || client.inFlight() > 0))
         {
             int work = client.poll();
-            if (isAppending && System.nanoTime() - dueNs >= 0 &&
+            if (isPaused)
+            {
+                dueNs = System.nanoTime();
+            }
+            else if (isAppending && System.nanoTime() - dueNs >= 0 &&
                 Market.TRY_LATER != markets.get(next).append(payload, 0, payload.capacity()))
             {
                 dueNs += INTERVAL_NS;

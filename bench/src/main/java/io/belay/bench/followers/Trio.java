@@ -37,6 +37,8 @@ record Trio(ReplicaNetwork network, LocalCluster cluster, BelaySettings settings
     static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
 
     private static final int FILL_FRAME_BYTES = 16 << 10;
+    private static final long CURRENT_LAG_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CURRENT_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long POLL_INTERVAL_MS = 20;
 
     /** Returns the same layout for another cluster. */
@@ -125,6 +127,21 @@ record Trio(ReplicaNetwork network, LocalCluster cluster, BelaySettings settings
                 positions.size() ==
                 cluster.markets(node).stream().filter((each) -> each.durablePosition() >= positions.get(each.id())).count());
         }
+    }
+
+    /** Waits until no node lags, or returns false. After a long {@link #awaitCopies}, a node lacks what was appended since. */
+    boolean awaitCurrentCopies() throws RunException, InterruptedException
+    {
+        final long startNs = System.nanoTime();
+        long roundNs;
+        do
+        {
+            roundNs = System.nanoTime();
+            awaitCopies();
+        }
+        while (System.nanoTime() - roundNs > CURRENT_LAG_NS && roundNs - startNs < CURRENT_TIMEOUT_NS);
+
+        return roundNs - startNs < CURRENT_TIMEOUT_NS;
     }
 
     /** Reading the status of many markets takes CPU time from the nodes. */
