@@ -9,7 +9,7 @@ final class SocketBacklog
 {
     /** A backlog is suspected after this many polls in a row have found a datagram. A selector skips the empty polls. */
     static final int POLLS_MIN = 8;
-    /** The limit of the reads in one poll, so that one socket cannot starve the others. */
+    /** The limit of the reads in one poll, so that a busy socket cannot starve the others. */
     static final int READS_MAX = 64;
 
     private int pollCount;

@@ -371,11 +371,12 @@ final class OwnerLocator
 
     static String unreachableOwnerMessage(final String market, final String owner, final boolean isRemote)
     {
-        return "node '" + owner + "' owns market '" + market + "', but does not use this client's media driver. If the node is " +
-            "dead, restart it, or make another node the owner with 'belay promote'; if it uses another driver on this machine, " +
-            "specify that driver's directory; if it runs on another machine, " +
+        return "node '" + owner + "' owns market '" + market + "', but does not use this client's media driver. If it uses " +
+            "another driver on this machine, specify that driver's directory; if it runs on another machine, " +
             (isRemote ? "set belay.node." + owner + ".clients=HOST:PORT on the nodes, or give this client its address" :
-                "run the client on that machine with the same client id, or enable remote access for this client");
+                "run the client on that machine with the same client id, or enable remote access for this client") +
+            ". Only if 'belay cluster status' shows that the node is dead, restart it, or make another node the owner with " +
+            "'belay promote'";
     }
 
     static String replacedMessage(final String market)

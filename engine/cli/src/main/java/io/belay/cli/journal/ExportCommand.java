@@ -191,7 +191,8 @@ public final class ExportCommand extends JournalCommand
 
         if (replay.supersededFrames() > 0)
         {
-            note(notes, replay.supersededFrames() + " superseded frames were omitted; --include-superseded writes them");
+            note(notes, replay.supersededFrames() + " superseded frames were omitted; --include-superseded writes them. A " +
+                "frame is superseded by a later owner, or by a snapshot from which the node has continued");
         }
 
         if (replay.isStopped())

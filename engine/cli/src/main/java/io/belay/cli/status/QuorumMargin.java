@@ -16,6 +16,7 @@ public final class QuorumMargin
 
         return unavailable.isEmpty() ? "" : ". AWAY: " + String.join(", ", unavailable) + (toleratedFailures > 0 ?
             ". The quorum survives " + toleratedFailures + " more down, but not " + (toleratedFailures + 1) :
-            ". One more failure loses the quorum, and then no further market can switch to W=1: restart these coordinators");
+            ". One more failure loses the quorum, and then no further market can switch to W=1: restart these coordinators, " +
+            "or free space if their disks are full");
     }
 }
