@@ -1,5 +1,6 @@
 package io.belay.site;
 
+import io.belay.bench.command.SiteCommand;
 import io.belay.bench.network.Host;
 import io.belay.support.child.ChildProcess;
 
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 final class Shell
 {
     /** On few cores, the C2 compilers of some 30 processes that keep restarting would leave no time for the site. */
-    static final String JAVA_OPTIONS = ((CpuSharing.HAS_FEW_CORES ? "-XX:TieredStopAtLevel=1 " : "") +
+    static final String JAVA_OPTIONS =
+        ((CpuSharing.HAS_FEW_CORES ? System.getProperty(SiteCommand.COMPILER_FLAGS_PROPERTY, "") + " " : "") +
         System.getenv().getOrDefault("JAVA_OPTS", "")).strip();
 
     private static final long COMMAND_TIMEOUT_MS = 600_000;

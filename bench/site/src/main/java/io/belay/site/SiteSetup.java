@@ -42,6 +42,7 @@ final class SiteSetup
         market.FEED.snapshots=NONE
         market.TRADES.snapshots=NONE
         driver.profile=frugal
+        compiler.priority=NORMAL
         metrics.listen=0.0.0.0:9464
         files.s3.keys.file=${config.dir}/s3-keys
         redis.listen=0.0.0.0:6379

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,9 @@ import java.util.concurrent.TimeUnit;
     mixinStandardHelpOptions = true)
 public final class SiteCommand implements Callable<Integer>
 {
+    /** The system property that gives the test the compiler flags for its processes on a machine with few cores. */
+    public static final String COMPILER_FLAGS_PROPERTY = "site.compiler.flags";
+
     /** The checks keep a record of every write in memory. */
     private static final int HOURS_MAX = 8;
     private static final String RELEASE_COMMIT = "f33dd25b";
@@ -121,9 +125,25 @@ public final class SiteCommand implements Callable<Integer>
 
         // The process exits when its standard input closes, and so does not outlive this one. In a session of its own, it
         // can change its share of the CPUs without affecting the terminal.
-        return new ProcessBuilder("setsid", Jvm.JAVA, "-Xmx3g", "-Xmn32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-            "-Dchronicle.analytics.disable=true", "-jar", jar.toString(), BenchJson.line(plan))
-            .inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start().waitFor();
+        final List<String> flags = compilerFlags(bench.resolve("site/compiler-directives.json"));
+        final List<String> command = new ArrayList<>(List.of("setsid", Jvm.JAVA, "-Xmx3g", "-Xmn32m", "-XX:+UseSerialGC"));
+        command.addAll(flags);
+        command.addAll(List.of("-D" + COMPILER_FLAGS_PROPERTY + "=" + String.join(" ", flags),
+            "-Dchronicle.analytics.disable=true", "-jar", jar.toString(), BenchJson.line(plan)));
+
+        return new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE).start().waitFor();
+    }
+
+    /**
+     * Returns the flags that limit C2 to AES-GCM and SHA-256. Only C2 uses the CPU's instructions for them, without which a full
+     * datagram takes 30 times as long. The JVM would announce the directives on standard output.
+     */
+    private static List<String> compilerFlags(final Path directives)
+    {
+        return directives.toString().contains(" ") ? List.of("-XX:TieredStopAtLevel=1") : // JAVA_OPTS has no quoting.
+            List.of("-XX:TieredStopAtLevel=4", "-XX:+UnlockDiagnosticVMOptions", "-XX:CompilerDirectivesFile=" + directives,
+                "-XX:-DisplayVMOutput", "-XX:-C1ProfileCalls", "-XX:-C1ProfileBranches", "-XX:-C1ProfileCheckcasts",
+                "-XX:TypeProfileLevel=0");
     }
 
     /** Builds version 0.3.0 unless that has been done before, and returns the directory of the build. */
