@@ -39,6 +39,9 @@ final class RemoteLink implements FrameSource
 
     private static final int TERM_BYTES_MIN = 64 << 10;
     private static final int TERM_BYTES_PER_MARKET = 1024;
+
+    /** A server that is listening gets more time. On a busy machine, its first session can take several seconds. */
+    static final long CONNECTED_TIMEOUT_NS = 3 * Connector.TIMEOUT_NS;
     private static final long IDLE_NS = 20_000_000L;
     private static final long DOWNLOAD_IDLE_NS = 1_000_000L;
 
@@ -177,10 +180,12 @@ final class RemoteLink implements FrameSource
                 return;
             }
 
-            if (System.nanoTime() - startNs > servers.size() * Connector.TIMEOUT_NS || Interrupts.isPending())
+            final boolean isConnected = frames.isAnyServerConnected();
+            final long timeoutNs = Math.max(servers.size() * Connector.TIMEOUT_NS, isConnected ? CONNECTED_TIMEOUT_NS : 0);
+            if (System.nanoTime() - startNs > timeoutNs || Interrupts.isPending())
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server responds at " + String.join(" or ", servers) +
-                    ". " + NO_RESPONSE_ADVICE);
+                    ". " + (isConnected ? "A server is listening, but may be overloaded. " : "") + NO_RESPONSE_ADVICE);
             }
 
             idle.idle(IDLE_NS);

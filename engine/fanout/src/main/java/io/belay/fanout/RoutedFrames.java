@@ -121,6 +121,12 @@ final class RoutedFrames
             .orElseGet(() -> addSession().continueAt(server));
     }
 
+    /** Returns whether any server is listening, even if it has not responded yet. */
+    boolean isAnyServerConnected()
+    {
+        return servers.stream().anyMatch((server) -> server.requests().isConnected());
+    }
+
     private boolean isStale()
     {
         boolean isStale = false;
