@@ -4,6 +4,7 @@ import io.belay.clock.HybridLogicalClock;
 import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.wire.Crc32c;
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -135,7 +136,13 @@ public final class OwnerNode
     /** Returns the time that a change of replicas may take in addition, because all markets tend to change at once. */
     public long massChangeNs()
     {
-        return CHANGE_NS_PER_100_MARKETS * (marketCount / 100);
+        return hasManyMarkets() ? CHANGE_NS_PER_100_MARKETS * (marketCount / 100) : 0;
+    }
+
+    /** Returns whether a change of all markets takes so long that timeouts must allow for it. */
+    public boolean hasManyMarkets()
+    {
+        return marketCount > MarketCounts.FEW_MAX;
     }
 
     /** Records a step in a change of the replicas of a market with followers, whichever node owns it. */

@@ -93,7 +93,8 @@ final class FailoverCandidate
         }
 
         probe(ownerNodeId);
-        if (mayOwnerBeBusy(unresponsiveTicks, limit))
+        hasTimedOut = hasTimedOut || !mayOwnerBeBusy(unresponsiveTicks, limit);
+        if (!hasTimedOut)
         {
             return false;
         }
@@ -112,10 +113,8 @@ final class FailoverCandidate
     /** With many markets, the permits are not requested early either, because every late heartbeat would cause a flood. */
     private boolean mayOwnerBeBusy(final long unresponsiveTicks, final long limitTicks)
     {
-        hasTimedOut = hasTimedOut || 0 == node.massChangeNs() || !market.definition.hasFollowers() ||
-            unresponsiveTicks >= limitTicks + node.timeoutExtensionNs(unresponsiveTicks * tickNs, node.nanoTime()) / tickNs;
-
-        return !hasTimedOut;
+        return node.hasManyMarkets() && market.definition.hasFollowers() &&
+            unresponsiveTicks < limitTicks + node.timeoutExtensionNs(unresponsiveTicks * tickNs, node.nanoTime()) / tickNs;
     }
 
     /**

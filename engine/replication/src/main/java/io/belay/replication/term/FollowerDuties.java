@@ -70,7 +70,8 @@ final class FollowerDuties
         final long ackedPosition = market.quorum.standby().slot().ackedPosition;
         final long lagNs = pending.ageAfterNs(ackedPosition, nowNs) - pending.ageAfterNs(market.local().ackedPosition, nowNs);
 
-        return standbyLag.sample(lagNs, ackedPosition, market.log().lastPosition(), nowNs);
+        return standbyLag.sample(
+            lagNs - node.timeoutExtensionNs(lagNs, nowNs), ackedPosition, market.log().lastPosition(), nowNs);
     }
 
     private void replaceSlowStandby(final long nowNs)

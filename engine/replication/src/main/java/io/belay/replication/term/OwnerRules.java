@@ -101,7 +101,7 @@ final class OwnerRules
      */
     void prepareSwap(final long nowNs)
     {
-        if (node.massChangeNs() > 0)
+        if (node.hasManyMarkets())
         {
             return;
         }

@@ -56,7 +56,7 @@ class SwapTimeTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 100})
+    @ValueSource(ints = {1, 100, 200})
     void shouldRestoreTwoReplicasSoonAfterTheTimeout(final int marketCount)
     {
         start(marketCount);
@@ -73,7 +73,8 @@ class SwapTimeTest
 
             final long pauseNs = killUntilSwapped(victim, nodes.node(owner), standby);
 
-            assertTrue(pauseNs < REPLICA_TIMEOUT_NS + HEARTBEAT_NS * 3 / 4, "kill " + i + ": " + pauseNs + " ns");
+            final long grantNs = marketCount > 100 ? GRANT_NS : 0; // So many permits are not requested early.
+            assertTrue(pauseNs < REPLICA_TIMEOUT_NS + grantNs + HEARTBEAT_NS * 3 / 4, "kill " + i + ": " + pauseNs + " ns");
             victim.start();
             nodes.pass(4 * REPLICA_TIMEOUT_NS);
         }
