@@ -20,6 +20,7 @@ import io.belay.sbe.group.Wish;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.MessageGuard;
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
@@ -38,8 +39,10 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     /** The limit of the back-off while another node holds the permit. Every request takes space in the coordinators' log. */
     private static final long RETRY_NS_MAX = 5_000_000_000L;
 
-    /** With more markets, a visit to all of them is too slow for every duty cycle. */
-    private static final int FEW_MARKETS_MAX = 100;
+    /** With many markets, a request on which no failover depends waits this long, because their appends have just resumed. */
+    static final long POSTPONEMENT_NS = 2_000_000_000L;
+
+    /** With many markets, a visit to all of them is too slow for every duty cycle. */
     private static final long VISIT_INTERVAL_NS = 10_000_000;
 
     private final int nodeId;
@@ -62,7 +65,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private int pendingCount;
     private long visitedNs;
     private boolean hasProgressed;
-    private volatile boolean hasNewRequests;
+    private volatile boolean needsVisit;
     /** Where the round of requests continues after back pressure, so that retries cannot starve the last markets. */
     private int resumeIndex;
 
@@ -103,7 +106,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
     {
         final boolean isHeld = permitRequest(marketId).requestPermit(journalId, chain);
-        hasNewRequests = true;
+        needsVisit = true;
 
         return isHeld;
     }
@@ -112,7 +115,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
     {
         permitRequest(marketId).releasePermit(journalId, chain);
-        hasNewRequests = true;
+        needsVisit = true;
     }
 
     /**
@@ -140,10 +143,10 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         int work = log.poll(onResponse);
         final long nowNs = clock.nanoTime();
         work += files.send(fileWindow, nowNs);
-        if (permitRequests.size() <= FEW_MARKETS_MAX || isVisitDue(nowNs))
+        if (!hasManyMarkets() || isVisitDue(nowNs))
         {
             visitedNs = nowNs;
-            hasNewRequests = false;
+            needsVisit = false;
             final boolean isResuming = resumeIndex > 0;
             work += sendPermitRequests(nowNs);
             hasProgressed = isResuming && 0 == resumeIndex; // The next round begins at once.
@@ -154,9 +157,14 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         return work;
     }
 
+    private boolean hasManyMarkets()
+    {
+        return permitRequests.size() > MarketCounts.FEW_MAX;
+    }
+
     private boolean isVisitDue(final long nowNs)
     {
-        return hasProgressed || ((hasNewRequests || pendingCount > 0) && Math.abs(nowNs - visitedNs) >= VISIT_INTERVAL_NS);
+        return hasProgressed || ((needsVisit || pendingCount > 0) && Math.abs(nowNs - visitedNs) >= VISIT_INTERVAL_NS);
     }
 
     private int sendPermitRequests(final long nowNs)
@@ -171,6 +179,12 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             index++;
             if (permitRequest.isDone())
             {
+                continue;
+            }
+
+            if (hasManyMarkets() && permitRequest.postpone(nowNs))
+            {
+                needsVisit = true;
                 continue;
             }
 
@@ -264,6 +278,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         private long sentNs;
         private long retryNs = RETRY_NS;
         private boolean hasSent;
+        private boolean isPostponed;
+        private long postponedNs;
 
         synchronized boolean requestPermit(final long journal, final EpochChain chain)
         {
@@ -288,6 +304,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
                 replicaSet = ReportedReplicaSet.reported(journal, chain);
                 isReplicaSetRecorded = false;
                 isAccepted = false;
+                isPostponed = false;
                 retryNs = RETRY_NS;
             }
         }
@@ -306,6 +323,25 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         private boolean isApplied()
         {
             return Wish.TAKE == wish ? isGranted() : isAccepted && isReplicaSetRecorded && journalId != holderJournalId;
+        }
+
+        /**
+         * Returns whether a release can wait. That is so if it only needs confirming, or if a newer epoch on two replicas has
+         * ended this journal's permit anyway. The other replica's report is never postponed, because this journal needs it.
+         */
+        synchronized boolean postpone(final long nowNs)
+        {
+            final boolean hasPermitEnded = journalId == holderJournalId && 0 != replicaSet.standby().journalId() &&
+                Long.compareUnsigned(replicaSet.epoch(), holderEpoch) > 0;
+            if (Wish.TAKE == wish || !(hasPermitEnded || isApplied()))
+            {
+                return false;
+            }
+
+            postponedNs = isPostponed ? postponedNs : nowNs;
+            isPostponed = true;
+
+            return nowNs - postponedNs < POSTPONEMENT_NS;
         }
 
         synchronized boolean isDue(final long nowNs, final long retryNsMin)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.LongStream;
 
 import io.belay.journal.EpochChain;
 import io.belay.sbe.group.MessageHeaderDecoder;
@@ -374,6 +375,62 @@ class CoordinatorArbiterTest
         }
 
         assertTrue(group.commands.size() <= 3 * marketCount, () -> group.commands.size() + " requests");
+    }
+
+    @Test
+    void shouldPostponeTheReleaseOfManyEndedPermitsWithoutBlockingAFailover()
+    {
+        grantManyPermitsToAlpha();
+        group.commands.clear();
+        manyMarkets().forEach((id) -> alpha.arbiter.releasePermit(id, ALPHA, Chains.of(ALPHA, GAMMA, 7, 7)));
+        workForMs(alpha, 100);
+        assertEquals(0, group.commands.size());
+
+        assertGrantsMany(gamma, GAMMA, Chains.of(ALPHA, GAMMA, 7, 7));
+
+        nowNs += CoordinatorArbiter.POSTPONEMENT_NS;
+        workForMs(alpha, 100);
+        assertTrue(alpha.arbiter.isIdle());
+    }
+
+    @Test
+    void shouldReleaseManyUnusedPermitsAtOnce()
+    {
+        grantManyPermitsToAlpha();
+        manyMarkets().forEach((id) -> alpha.arbiter.releasePermit(id, ALPHA, Chains.of(ALPHA, BETA, 5, 5)));
+        workForMs(alpha, 100);
+
+        assertGrantsMany(beta, BETA, Chains.of(ALPHA, BETA, 5, 5));
+    }
+
+    @Test
+    void shouldReportANewStandbyOfManyMarketsAtOnce()
+    {
+        grantManyPermitsToAlpha();
+        manyMarkets().forEach((id) -> gamma.arbiter.releasePermit(id, GAMMA, Chains.of(ALPHA, GAMMA, 7, 7)));
+        workForMs(gamma, 100);
+
+        assertGrantsMany(alpha, ALPHA, Chains.of(ALPHA, GAMMA, 7, 7));
+    }
+
+    private static LongStream manyMarkets()
+    {
+        return LongStream.rangeClosed(1, 200);
+    }
+
+    private void grantManyPermitsToAlpha()
+    {
+        final EpochChain chain = Chains.of(ALPHA, BETA, 5, 5);
+        manyMarkets().forEach((id) -> beta.arbiter.releasePermit(id, BETA, chain));
+        workForMs(beta, 100);
+        assertGrantsMany(alpha, ALPHA, chain);
+    }
+
+    private void assertGrantsMany(final Node node, final long journalId, final EpochChain chain)
+    {
+        manyMarkets().forEach((id) -> node.arbiter.tryAcquirePermit(id, journalId, chain));
+        workForMs(node, 100);
+        assertTrue(manyMarkets().allMatch((id) -> node.arbiter.tryAcquirePermit(id, journalId, chain)));
     }
 
     private void workForMs(final Node node, final int durationMs)

@@ -207,6 +207,11 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
         }
     }
 
+    boolean wasNeededSince(final long timeNs)
+    {
+        return neededNs - timeNs > 0;
+    }
+
     private void exitIdle(final long nowNs)
     {
         isIdle = false;

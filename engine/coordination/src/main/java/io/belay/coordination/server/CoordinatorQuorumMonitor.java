@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.coordination.cluster.GroupMembers;
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -17,6 +18,7 @@ public final class CoordinatorQuorumMonitor implements Agent
     /** The time that followers have to report that they have applied the leader's read barrier. */
     private static final long FOLLOWER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FAILOVER_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final GroupMembers members;
     private final CoordinatorLog log;
@@ -26,6 +28,7 @@ public final class CoordinatorQuorumMonitor implements Agent
     private long startedNs;
     private long respondedNs;
     private int unreachableMask;
+    private boolean hasManyMarkets;
 
     /**
      * Creates the monitor.
@@ -58,7 +61,7 @@ public final class CoordinatorQuorumMonitor implements Agent
         {
             pollLeader(nowNs);
         }
-        else if (schedule.tryStart(nowNs))
+        else if (!shouldWait(nowNs) && schedule.tryStart(nowNs))
         {
             startedNs = nowNs;
             respondedNs = 0;
@@ -66,6 +69,12 @@ public final class CoordinatorQuorumMonitor implements Agent
         }
 
         return 0; // Background work: let the thread sleep.
+    }
+
+    /** A check transfers the state of all markets, which would delay a failover of many. */
+    private boolean shouldWait(final long nowNs)
+    {
+        return hasManyMarkets && log.wasNeededSince(nowNs - FAILOVER_NS) && schedule.mayWait(nowNs);
     }
 
     private CoordinatorStatusPoller openPoller()
@@ -95,6 +104,7 @@ public final class CoordinatorQuorumMonitor implements Agent
                 }
 
                 unreachableMask = pendingReportMask;
+                hasManyMarkets = poller.state().permits().size() > MarketCounts.FEW_MAX;
                 closePoller();
             }
         }

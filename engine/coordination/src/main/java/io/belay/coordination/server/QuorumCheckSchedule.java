@@ -10,6 +10,7 @@ final class QuorumCheckSchedule
 {
     private static final long INTERVAL_NS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long INTERVAL_NS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long DELAY_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private long intervalNs = INTERVAL_NS_MAX;
     private long dueNs;
@@ -31,6 +32,12 @@ final class QuorumCheckSchedule
         dueNs = nowNs + intervalNs;
 
         return true;
+    }
+
+    /** Returns whether the next check can still give way to other work. */
+    boolean mayWait(final long nowNs)
+    {
+        return nowNs - dueNs < DELAY_NS_MAX;
     }
 
     void onNewProblem(final long nowNs)
