@@ -1,5 +1,6 @@
 package io.belay.client;
 
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.DirectBuffer;
 
 /**
@@ -11,7 +12,6 @@ final class AutoResender
     private static final long PAUSE_NS = 5_000_000;
     /** Limits the probes of all markets to 5,000 a second, which would otherwise delay the node's recovery of many markets. */
     private static final long PROBE_INTERVAL_NS = 200_000;
-    private static final int FEW_MARKETS_MAX = 128;
     private static final long SEARCH_INTERVAL_NS = 2_000_000;
 
     private final InFlight inFlight;
@@ -102,7 +102,7 @@ final class AutoResender
     /** Resends the appends that are due, in sequence order. With many markets, finding them is too slow for every poll. */
     void step(final long nowNs, final int marketCount)
     {
-        if (marketCount > FEW_MARKETS_MAX && Math.abs(nowNs - searchedNs) < SEARCH_INTERVAL_NS)
+        if (marketCount > MarketCounts.FEW_MAX && Math.abs(nowNs - searchedNs) < SEARCH_INTERVAL_NS)
         {
             return;
         }

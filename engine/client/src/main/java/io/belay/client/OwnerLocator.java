@@ -21,6 +21,8 @@ final class OwnerLocator
     private static final long PROBE_INTERVAL_NS = 100_000_000;
     /** Probes in between cover only a sample of an owner's markets, because it may be busy with recovering them. */
     private static final long FULL_PROBE_INTERVAL_NS = 500_000_000;
+    /** An owner that responds to the samples is not asked about all its markets. */
+    private static final long FULL_PROBE_AFTER_NS = 150_000_000;
     private static final long PREPARE_NS = 100_000_000;
 
     /** How long a search waits for all nodes before it believes one that names an unreachable owner. */
@@ -142,7 +144,8 @@ final class OwnerLocator
         }
 
         nextProbeNs = timeNs + PROBE_INTERVAL_NS;
-        final int limit = timeNs - nextFullProbeNs >= 0 ? Integer.MAX_VALUE : QueryPacer.SAMPLE_SIZE;
+        final boolean isFullProbeDue = timeNs - nextFullProbeNs >= 0 && session.isUnresponsiveFor(timeNs, FULL_PROBE_AFTER_NS);
+        final int limit = isFullProbeDue ? Integer.MAX_VALUE : QueryPacer.SAMPLE_SIZE;
         int count = 0;
         for (final Market market : markets.values())
         {
@@ -290,7 +293,7 @@ final class OwnerLocator
             final Market market = searchedMarkets.get(i);
             final OwnerLocation location = market.ownerLocation();
             final boolean isDue = location.needsAllNodes(nowNs) ?
-                isFullRound || isJustLost(location) || session.pacer().isInSample(i, searchedMarkets.size()) :
+                isFullRound || isJustLost(location, session) || session.pacer().isInSample(i, searchedMarkets.size()) :
                 location.isAt(session);
             dueCount += isDue ? 1 : 0;
             sentCount += isDue && session.openMarket(Session.DISCOVERY_ID, market) ? 1 : 0;
@@ -304,9 +307,10 @@ final class OwnerLocator
     }
 
     /** Such a market cannot wait for its turn in the sample, because its search soon believes the responses that it has. */
-    private boolean isJustLost(final OwnerLocation location)
+    private boolean isJustLost(final OwnerLocation location, final Session session)
     {
-        return null == location.session() && nowNs - location.lostNs() < RESPONSES_TIMEOUT_NS;
+        return null == location.session() && nowNs - location.lostNs() < RESPONSES_TIMEOUT_NS &&
+            !location.hasDeniedOwnership(session.nodeName());
     }
 
     private boolean isOwner(final Session session)

@@ -54,4 +54,16 @@ class RequestPacingTest
         rig.pollFor(300);
         assertEquals(MARKET_COUNT, rig.outcomes.stream().filter(Outcome::isDurable).count());
     }
+
+    @Test
+    void shouldQueryOnlyASampleAtAnOwnerThatResponds()
+    {
+        alpha.refusal = FakeNode.NO_QUORUM;
+        alpha.openedMarkets.clear();
+        markets.forEach((market) -> rig.append(market, 8));
+
+        rig.pollFor(450);
+
+        assertTrue(alpha.openedMarkets.size() < MARKET_COUNT / 2, () -> alpha.openedMarkets.size() + " queries");
+    }
 }
