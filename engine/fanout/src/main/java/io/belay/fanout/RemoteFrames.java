@@ -54,6 +54,7 @@ public final class RemoteFrames
     static final long STALE = 1L << 62;
     static final long REQUEST_INTERVAL_NS = 250_000_000L;
     private static final long START_TIMEOUT_NS = 3_000_000_000L;
+    private static final long SLOW_START_TIMEOUT_NS = 10_000_000_000L;
     /** The interval at which a named reader reports its positions to the servers that it is not using. */
     static final long POSITION_REPORT_INTERVAL_NS = 10_000_000_000L;
     /** Until they time out, the sessions that readers have left occupy their names, and count towards a server's limit. */
@@ -106,6 +107,7 @@ public final class RemoteFrames
     private long frameCount;
     private long sessionFrameCount;
     private long startCount;
+    private long startTimeoutCount;
     private long noNodeCount;
 
     /** The current position in one market. */
@@ -244,8 +246,9 @@ public final class RemoteFrames
 
     private void sendDueMessages(final long nowNs)
     {
-        if (isStarted ? nowNs - lastReceivedNs > SERVER_TIMEOUT_NS : nowNs - sessionNs > START_TIMEOUT_NS)
+        if (isStarted ? nowNs - lastReceivedNs > SERVER_TIMEOUT_NS : nowNs - sessionNs > startTimeoutNs())
         {
+            startTimeoutCount += isStarted ? 0 : 1;
             switchServer(nowNs);
         }
 
@@ -265,6 +268,12 @@ public final class RemoteFrames
             servers.stream().filter((other) -> !other.equals(server))
                 .forEach((other) -> sendPositions(other, NO_SESSION, List.copyOf(known.keySet()), known));
         }
+    }
+
+    /** Once all servers have timed out, one that is listening gets more time, because a new session would repeat its work. */
+    private long startTimeoutNs()
+    {
+        return startTimeoutCount >= servers.size() && server.requests().isConnected() ? SLOW_START_TIMEOUT_NS : START_TIMEOUT_NS;
     }
 
     private boolean sendHeartbeat(final long nowNs)
@@ -459,6 +468,7 @@ public final class RemoteFrames
         sessionFrameCount = 0;
         source = sourceId;
         startCount++;
+        startTimeoutCount = 0;
         hasReceived = true;
         sendHeartbeatSoon();
     }

@@ -344,6 +344,23 @@ class ReadServerTest
     }
 
     @Test
+    void shouldStartAtAServerThatNeedsSecondsForEachResponse()
+    {
+        final RemoteFrames reader = reader(new BelayReader.Context());
+        append("a");
+        for (int i = 0; i < 3; i++)
+        {
+            reader.poll((frame) -> read.add(text(frame)), 100);
+            server.doWork();
+            server.doWork();
+            nowNs += TimeUnit.SECONDS.toNanos(4);
+            reader.poll((frame) -> read.add(text(frame)), 0); // The response has not arrived yet.
+        }
+
+        assertEquals(1, reader.startCount());
+    }
+
+    @Test
     void shouldStartAtTheNextServerIfTheFirstHasNoNode()
     {
         final ReadServer withoutNode = new ReadServer(network.inbound(ELSEWHERE, STREAM, SourceListener.NONE), this::open,
