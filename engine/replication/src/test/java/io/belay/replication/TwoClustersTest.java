@@ -4,13 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
+import io.belay.journal.EpochChain;
 import io.belay.journal.MemoryJournal;
+import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node is started with the journal of another cluster, whose nodes and markets have the same names. */
 class TwoClustersTest
@@ -222,5 +228,57 @@ class TwoClustersTest
         final String assigned = beta.command(Command.ASSIGN, BTC, "alpha", true, false);
         assertTrue(assigned.startsWith("DONE W=2"), assigned);
         assertEquals(List.of("1:b"), alpha.frames(BTC));
+    }
+
+    /** The node's partner in its own cluster is down, so only the running owner can tell it that it is in the wrong one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotContinueAloneBesideTheOwnerOfAnotherCluster(final boolean wasOwner)
+    {
+        startThreeMembers(wasOwner ? TestNodes.GAMMA : TestNodes.BETA, wasOwner ? TestNodes.BETA : TestNodes.GAMMA);
+        nodes.nodes.forEach(TestNode::kill);
+        final MemoryJournal foreign = nodes.node(TestNodes.GAMMA).journal;
+        final Set<Long> requesters = startThreeMembers(TestNodes.ALPHA, TestNodes.BETA);
+        final TestNode gamma = nodes.node(TestNodes.GAMMA);
+        gamma.kill();
+        nodes.node(TestNodes.BETA).kill();
+        nodes.pass(10 * TestNodes.SECOND_NS);
+
+        gamma.journal = foreign;
+        gamma.start();
+        nodes.pass(30 * TestNodes.SECOND_NS);
+
+        assertNotEquals(OwnerState.LIVE, gamma.view(BTC).state(), nodes::toString);
+        assertEquals(Set.of(nodes.node(TestNodes.ALPHA).journal.journalId()), requesters);
+        assertEquals("DURABLE W=1", nodes.node(TestNodes.ALPHA).append(BTC, "b"));
+    }
+
+    /** Returns a set that collects the journals which request the permit. Each of them gets it. */
+    private Set<Long> startThreeMembers(final int ownerNodeId, final int standbyNodeId)
+    {
+        final Set<Long> requesters = new HashSet<>();
+        nodes = new TestNodes(3);
+        nodes.arbiter = new Arbiter()
+        {
+            @Override
+            public boolean tryAcquirePermit(final long marketId, final long journalId, final EpochChain chain)
+            {
+                requesters.add(journalId);
+                return true;
+            }
+
+            @Override
+            public void releasePermit(final long marketId, final long journalId, final EpochChain chain)
+            {
+            }
+        };
+        nodes.markets.add(new MarketDefinition(BTC, MarketId.of(BTC), ownerNodeId, standbyNodeId, 2, TestNodes.SECOND_NS,
+            TestNodes.SECOND_NS, 0, List.of(TestNodes.ALPHA, TestNodes.BETA, TestNodes.GAMMA), 1));
+        nodes.nodes.forEach((node) -> node.journal = emptyJournal());
+        nodes.startAll();
+        assertEquals("DURABLE W=2", nodes.node(ownerNodeId).append(BTC, "a"));
+        nodes.pass(TestNodes.SECOND_NS);
+
+        return requesters;
     }
 }

@@ -7,6 +7,7 @@ import io.belay.replication.feed.Quorum;
 import io.belay.replication.feed.ReplicaErrorMessages;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.Term;
+import io.belay.sbe.repair.FollowerState;
 import io.belay.sbe.wal.Claim;
 import io.belay.wire.Epoch;
 
@@ -38,6 +39,7 @@ final class OwnerRules
     private boolean hasBeenLive;
     private boolean isStandbyUnavailable;
     private boolean isPermitRequestedEarly;
+    private boolean hasReportedForeignOwner;
     private long unavailableSinceNs;
     private int joinTimeoutFactor = 1;
 
@@ -80,7 +82,7 @@ final class OwnerRules
     /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
     OwnershipDecision onLivenessCheck()
     {
-        if (market.isFenced() || !failoverCandidate.isDue())
+        if (market.isFenced() || isForeignFollower() || !failoverCandidate.isDue())
         {
             return null;
         }
@@ -92,6 +94,12 @@ final class OwnerRules
         node.events.onFailover(market.log().marketId());
 
         return OwnershipDecision.begin(next, reason);
+    }
+
+    /** Such a node must neither take over, nor report the replicas of its other cluster to the coordinators. */
+    private boolean isForeignFollower()
+    {
+        return FollowerState.FOREIGN == market.sharedState().followerProgress().state();
     }
 
     /**
@@ -132,7 +140,7 @@ final class OwnerRules
     /**
      * Decides whether to degrade to W=1 while the standby is unreachable or lagging. The market degrades if it is configured to,
      * or if it was already at W=1 and the standby's join has not completed. It does not degrade at the start of a term if the
-     * standby belongs to another cluster: either node may be the wrong one, and both would continue.
+     * standby or a running owner belongs to another cluster: either node may be the wrong one, and both would continue.
      */
     OwnershipDecision onStandbyUnavailable(final long nowNs)
     {
@@ -140,6 +148,13 @@ final class OwnerRules
         {
             isStandbyUnavailable = false;
 
+            return null;
+        }
+
+        if (!hasBeenLive && market.sharedState().followerProgress().hasForeignOwner(nowNs))
+        {
+            reportForeignOwner();
+            isStandbyUnavailable = false;
             return null;
         }
 
@@ -171,6 +186,16 @@ final class OwnerRules
         isStandbyUnavailable = false;
 
         return OwnershipDecision.begin(Term.degraded(Claim.OWNS, nextNodeId), "degrading to W=1");
+    }
+
+    private void reportForeignOwner()
+    {
+        if (!hasReportedForeignOwner)
+        {
+            hasReportedForeignOwner = true;
+            market.reportCondition("this node and the market's running owner have journals of different clusters, so this " +
+                "node does not continue on its own; stop the node that has the wrong directory", false);
+        }
     }
 
     /** A market that accepts no appends at W=1 gains nothing by abandoning a join that is merely queued behind others. */

@@ -18,6 +18,8 @@ public final class FollowerProgress
     private volatile boolean isFollower;
     private volatile long ownerCommittedPosition;
     private volatile long responseNs;
+    private volatile long foreignUntilNs;
+    private volatile boolean hasSeenForeignOwner;
 
     /** Returns {@code WAITING} if this node is not a follower, or if no owner has responded recently. */
     public FollowerState state()
@@ -120,6 +122,19 @@ public final class FollowerProgress
     public LogEnd takeTruncation()
     {
         return null == truncation.get() ? null : truncation.getAndSet(null);
+    }
+
+    /** Records that an owner of another cluster has responded, which counts as running until the given time. */
+    public void onForeignOwner(final long untilNs)
+    {
+        foreignUntilNs = untilNs;
+        hasSeenForeignOwner = true;
+    }
+
+    /** Returns whether a running member owns the market with the history of another cluster than this node's. */
+    public boolean hasForeignOwner(final long nowNs)
+    {
+        return hasSeenForeignOwner && nowNs - foreignUntilNs < 0;
     }
 
     public void onState(final FollowerState newState, final String newProblem)
