@@ -40,7 +40,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private static final long RETRY_NS_MAX = 5_000_000_000L;
 
     /** With many markets, a request on which no failover depends waits this long, because their appends have just resumed. */
-    static final long POSTPONEMENT_NS = 2_000_000_000L;
+    static final long POSTPONEMENT_NS = 1_500_000_000L;
 
     /** With many markets, a visit to all of them is too slow for every duty cycle. */
     private static final long VISIT_INTERVAL_NS = 10_000_000;
@@ -327,12 +327,12 @@ public final class CoordinatorArbiter implements Arbiter, Agent
 
         /**
          * Returns whether a release can wait. That is so if it only needs confirming, or if a newer epoch on two replicas has
-         * ended this journal's permit anyway. The other replica's report is never postponed, because this journal needs it.
+         * ended this owner's permit anyway. A standby's report is never postponed, because the owner needs it.
          */
         synchronized boolean postpone(final long nowNs)
         {
-            final boolean hasPermitEnded = journalId == holderJournalId && 0 != replicaSet.standby().journalId() &&
-                Long.compareUnsigned(replicaSet.epoch(), holderEpoch) > 0;
+            final boolean hasPermitEnded = journalId == holderJournalId && journalId == replicaSet.owner().journalId() &&
+                0 != replicaSet.standby().journalId() && Long.compareUnsigned(replicaSet.epoch(), holderEpoch) > 0;
             if (Wish.TAKE == wish || !(hasPermitEnded || isApplied()))
             {
                 return false;

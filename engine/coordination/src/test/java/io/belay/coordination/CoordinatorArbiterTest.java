@@ -413,6 +413,20 @@ class CoordinatorArbiterTest
         assertGrantsMany(alpha, ALPHA, Chains.of(ALPHA, GAMMA, 7, 7));
     }
 
+    @Test
+    void shouldReportAtOnceAsAStandbyThatHeldManyPermitsBefore()
+    {
+        manyMarkets().forEach((id) -> alpha.arbiter.releasePermit(id, ALPHA, Chains.of(ALPHA, BETA, 5, 5)));
+        workForMs(alpha, 100);
+        assertGrantsMany(beta, BETA, Chains.of(ALPHA, BETA, 5, 5));
+        manyMarkets().forEach((id) -> gamma.arbiter.releasePermit(id, GAMMA, Chains.of(ALPHA, GAMMA, 7, 7)));
+        workForMs(gamma, 100);
+        manyMarkets().forEach((id) -> beta.arbiter.releasePermit(id, BETA, Chains.of(ALPHA, BETA, 9, 9)));
+        workForMs(beta, 100);
+
+        assertGrantsMany(alpha, ALPHA, Chains.of(ALPHA, BETA, 9, 9));
+    }
+
     private static LongStream manyMarkets()
     {
         return LongStream.rangeClosed(1, 200);

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class QuorumCheckScheduleTest
 {
@@ -26,5 +28,14 @@ class QuorumCheckScheduleTest
         schedule.onNewProblem(TimeUnit.SECONDS.toNanos(22));
 
         assertEquals(List.of(23, 25, 29, 37, 47, 57), checksBetween(22, 60));
+    }
+
+    @Test
+    void shouldGiveWayToOtherWorkForAtMostFiveSeconds()
+    {
+        final QuorumCheckSchedule due = new QuorumCheckSchedule(0);
+
+        assertTrue(due.mayWait(4_999_000_000L));
+        assertFalse(due.mayWait(5_000_000_000L));
     }
 }
