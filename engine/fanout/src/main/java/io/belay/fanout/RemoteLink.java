@@ -181,7 +181,7 @@ final class RemoteLink implements FrameSource
             }
 
             final boolean isConnected = frames.isAnyServerConnected();
-            final long timeoutNs = Math.max(servers.size() * Connector.TIMEOUT_NS, isConnected ? CONNECTED_TIMEOUT_NS : 0);
+            final long timeoutNs = servers.size() * (isConnected ? CONNECTED_TIMEOUT_NS : Connector.TIMEOUT_NS);
             if (System.nanoTime() - startNs > timeoutNs || Interrupts.isPending())
             {
                 throw new ReaderException(ReaderException.Code.NO_NODE, "no server responds at " + String.join(" or ", servers) +
