@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
@@ -145,7 +146,7 @@ final class OwnerLocator
 
         nextProbeNs = timeNs + PROBE_INTERVAL_NS;
         final boolean isFullProbeDue = timeNs - nextFullProbeNs >= 0 && session.isUnresponsiveFor(timeNs, FULL_PROBE_AFTER_NS);
-        final int limit = isFullProbeDue ? Integer.MAX_VALUE : QueryPacer.SAMPLE_SIZE;
+        final int limit = isFullProbeDue || markets.size() <= MarketCounts.FEW_MAX ? Integer.MAX_VALUE : QueryPacer.SAMPLE_SIZE;
         int count = 0;
         for (final Market market : markets.values())
         {
