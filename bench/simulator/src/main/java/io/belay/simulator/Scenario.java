@@ -143,6 +143,8 @@ enum Scenario
     TORN_WRITE_IN_A_REUSED_FILE(SimScript::reuseFiles),
     /** LEASED: the standby is promoted in a partition. Its clock is as fast, and the owner's as slow, as leases allow. */
     LEASE_PROMOTION_IN_A_PARTITION(Mix.LEASES, (script) -> script.leases().promoteInAPartition()),
+    /** LEASED: the standby takes over in a partition, while the owner still reaches the follower. */
+    LEASE_BESIDE_A_FOLLOWER(Mix.FOLLOWERS, (script) -> script.leases().failOverBesideAFollower()),
     /** LEASED: the standby restarts in a partition, and is promoted at once. */
     LEASE_STANDBY_RESTARTS(Mix.LEASES, (script) -> script.leases().restartStandby(true)),
     /** LEASED: the same, but the standby's new process has leases disabled. */

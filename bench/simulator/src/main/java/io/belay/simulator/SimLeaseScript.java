@@ -117,6 +117,17 @@ final class SimLeaseScript
         world.network().heal();
     }
 
+    /** The follower still reports to the owner, which hears nothing else of the failover. */
+    void failOverBesideAFollower()
+    {
+        runFor(SimNode.REPLICA_TIMEOUT_NS);
+        awaitRenewal();
+        partition();
+        awaitFailover();
+        world.check();
+        world.network().heal();
+    }
+
     void deliverGrantLate()
     {
         awaitRenewal();

@@ -161,6 +161,8 @@ class SecondSiteTest
 
         final CommandRun plan = awaitOutput("consistentWith=\"second\"", GAMMA, "site", "promote");
         assertTrue(1 == plan.code() && plan.out().contains("Entries that only node 'delta' has are lost"), plan::toString);
+        final CommandRun partial = at(GAMMA, "site", "promote", "-Dbelay.market.second.followers=delta");
+        assertTrue(partial.err().contains("WARNING: store 'limits' may be inconsistent"), partial::toString);
         expect(0, "DONE", at(GAMMA, "site", "promote", "--accept-loss"));
         assertPlacement(GAMMA, DELTA);
         expect(0, "no market needs a promotion", at(GAMMA, "site", "promote", "--accept-loss"));

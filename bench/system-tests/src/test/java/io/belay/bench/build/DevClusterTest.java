@@ -89,6 +89,15 @@ class DevClusterTest
             Stream.of(field(second, "aeron.dir"), "backup", "real", "other").map(directory::resolve).noneMatch(Files::exists));
     }
 
+    @Test
+    void shouldAcknowledgeFromTwoDisksAfterOneOfThreeNodesIsKilled() throws InterruptedException
+    {
+        start(" --nodes 3 --port " + UdpPorts.free(60));
+        assertRuns("scripts/belay dev kill alpha", 0, "W=2");
+        assertRuns("until " + APPEND + "; do :; done", 0, " w=2"); // A busy machine may cause another swap.
+        assertRuns("kill $DEV; wait $DEV", 143, "");
+    }
+
     /** A driver's directory disappears while that driver restarts, and its programs must not reach this cluster then. */
     private void assertGivesWayToAnotherCluster(final Terminal.Result dev) throws InterruptedException
     {
