@@ -1,6 +1,7 @@
 package io.belay.driver;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,6 +16,9 @@ import org.agrona.CloseHelper;
  * agents are blocked for that long too, which is enough to cause a failover. Starved threads therefore get normal priority
  * temporarily, for twice as long each time that starvation recurs quickly. Linux allows raising the priority only with
  * {@code CAP_SYS_NICE} or an {@code RLIMIT_NICE} of 20.
+ * <p>
+ * A failover of many markets saturates the CPUs for a few seconds, and gives the compiler much work at the same time. The first
+ * boosts therefore have a higher nice value, unless that starves a thread too.
  */
 final class CompilerWatchdog
 {
@@ -24,11 +28,18 @@ final class CompilerWatchdog
     private static final long RETRY_MS_MIN = 250;
     private static final long RETRY_MS_MAX = 60_000;
     private static final long RECURRENCE_MS = 2_000;
+    private static final long REDUCED_BOOST_MS_MAX = 1_600;
+    private static final long QUIET_MS = 500;
+
+    /** Gives a thread a sixth of the normal share. */
+    private static final int NICE_INCREMENT = 8;
 
     private final List<String> threadIds;
     private final List<ThreadProgress> threads = new ArrayList<>();
     private final Consumer<String> onWarning;
     private boolean hasWarned;
+    private boolean isReduced;
+    private boolean canRenice = true;
 
     CompilerWatchdog(final List<String> threadIds, final Consumer<String> onWarning)
     {
@@ -66,7 +77,8 @@ final class CompilerWatchdog
             {
                 boostMs = awaitStarvationMs() < RECURRENCE_MS ? Math.min(2 * boostMs, BOOST_MS_MAX) : BOOST_MS_MIN;
                 setIdleWithRetries(false);
-                Thread.sleep(boostMs);
+                setReduced(boostMs <= REDUCED_BOOST_MS_MAX);
+                boostMs = awaitEndOfWork(boostMs) ? BOOST_MS_MIN : boostMs;
                 setIdleWithRetries(true);
             }
         }
@@ -81,6 +93,53 @@ final class CompilerWatchdog
         finally
         {
             CloseHelper.closeAll(threads);
+        }
+    }
+
+    /** Waits during a boost, and returns whether the compiler has run out of work before the time has passed. */
+    private boolean awaitEndOfWork(final long durationMs) throws IOException, InterruptedException
+    {
+        long quietMs = 0;
+        for (long waitedMs = 0; waitedMs < durationMs && quietMs < QUIET_MS; waitedMs += SAMPLE_MS)
+        {
+            Thread.sleep(SAMPLE_MS);
+            if (sampleIsAnyStarved())
+            {
+                setReduced(false);
+            }
+
+            quietMs = wasAnyRunnable() ? 0 : quietMs + SAMPLE_MS;
+        }
+
+        return quietMs >= QUIET_MS;
+    }
+
+    private boolean wasAnyRunnable()
+    {
+        boolean wasRunnable = false;
+        for (int i = 0; i < threads.size(); i++)
+        {
+            wasRunnable |= threads.get(i).wasRunnable();
+        }
+
+        return wasRunnable;
+    }
+
+    private void setReduced(final boolean shouldReduce)
+    {
+        if (shouldReduce == isReduced || !canRenice)
+        {
+            return;
+        }
+
+        try
+        {
+            Scheduler.setNice(threadIds, NicePrivilege.niceOf(Path.of("/proc/self")) + (shouldReduce ? NICE_INCREMENT : 0));
+            isReduced = shouldReduce;
+        }
+        catch (final IOException ex)
+        {
+            canRenice = isReduced; // Without renice, every boost has the normal share. Only restoring that share is retried.
         }
     }
 

@@ -27,7 +27,7 @@ final class NicePrivilege
         try
         {
             final String limit = find(process.resolve("limits"), "^Max nice priority +(\\w+)");
-            final int nice = Integer.parseInt(find(process.resolve("stat"), ".*\\)(?: \\S+){16} (\\S+)"));
+            final int nice = niceOf(process);
 
             return "unlimited".equals(limit) || Long.parseLong(limit) >= LIMIT_FOR_NICE_ZERO - nice || hasCapability(process);
         }
@@ -35,6 +35,12 @@ final class NicePrivilege
         {
             return false;
         }
+    }
+
+    /** Returns the nice value of a process or thread, given its directory in {@code /proc}. */
+    static int niceOf(final Path process) throws IOException
+    {
+        return Integer.parseInt(find(process.resolve("stat"), ".*\\)(?: \\S+){16} (\\S+)"));
     }
 
     /**

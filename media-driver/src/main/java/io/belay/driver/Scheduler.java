@@ -15,7 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Reads and changes how Linux schedules the threads of this process.
  * <p>
- * Changes are made by running {@code chrt} and {@code taskset}, not by native calls. A system call filter such as systemd's kills
+ * Changes are made by running programs such as {@code chrt}, not by native calls. A system call filter such as systemd's kills
  * the process that makes a forbidden call, and that must not happen to a node. It also spares client programs a native library.
  */
 final class Scheduler
@@ -98,6 +98,13 @@ final class Scheduler
     static void setIdle(final String threadId, final boolean isIdle) throws IOException
     {
         run("chrt", isIdle ? "-i" : "-o", "-p", "0", threadId);
+    }
+
+    /** Sets an absolute nice value, which has no effect under {@code SCHED_IDLE}. */
+    static void setNice(final List<String> threadIds, final int nice) throws IOException
+    {
+        run(Stream.concat(Stream.of("renice", "--priority", Integer.toString(nice), "-p"), threadIds.stream())
+            .toArray(String[]::new));
     }
 
     static void pin(final String threadId, final int cpu) throws IOException

@@ -34,6 +34,12 @@ final class ThreadProgress implements AutoCloseable
         return waitingSamples >= STARVED_SAMPLES;
     }
 
+    /** Returns whether the thread was running or waiting for a CPU at the last sample. */
+    boolean wasRunnable()
+    {
+        return lastRunNs >= 0;
+    }
+
     private boolean isRunnable() throws IOException
     {
         int index = read(stat) - 1;

@@ -137,6 +137,22 @@ class CompilerPriorityTest
         assertContains(Files.readString(directory.resolve("chrt.calls")), "-i-o-o-o-i");
     }
 
+    /** The thread stays starved, because the boosts only pretend to succeed. */
+    @Test
+    void shouldBoostWithAReducedShareFirstAndRestoreTheNormalShareIfStarvationLasts() throws Exception
+    {
+        final String realPath = "PATH='" + path + "'; ";
+        replaceChrt(realPath + "[ $1 = -o ] && exit; printf 'idle ' >>${0%/*}/renice.calls; exec chrt \"$@\"");
+        assertTrue(Files.writeString(directory.resolve("renice"), "#!/bin/sh\n" + realPath +
+            "printf '%s ' $2 >>$0.calls; ! grep -q '[0-9] [-0-9]' $0.calls || touch $0.done\n")
+            .toFile().setExecutable(true));
+
+        assertEquals("", run("starve", TWO_THREADS, "-Ddone=" + directory.resolve("renice.done")));
+
+        final int nice = NicePrivilege.niceOf(Path.of("/proc/thread-self"));
+        assertContains(Files.readString(directory.resolve("renice.calls")), (nice + 8) + " " + nice + " ");
+    }
+
     @Test
     void shouldNotTreatSleepingOrRunningThreadAsStarved() throws IOException
     {
@@ -150,6 +166,7 @@ class CompilerPriorityTest
                 Files.writeString(schedstat, "9000000000" + sample.charAt(1) + " 17 4\n");
 
                 assertEquals(sample.endsWith("starved"), progress.sampleIsStarved(), sample);
+                assertEquals(sample.startsWith("R"), progress.wasRunnable(), sample);
             }
         }
     }
