@@ -12,7 +12,9 @@ import io.belay.journal.StoredSnapshot;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.ReplicationException;
 import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.repair.FollowerState;
 import io.belay.transfer.FetchState;
+import io.belay.wire.internal.MarketCounts;
 import org.agrona.ErrorHandler;
 
 /**
@@ -29,6 +31,7 @@ public final class SnapshotReplicator
     private static final long RETRY_MAX_NS = 10_000_000_000L;
     /** The time after which a request without a response gives way to the markets of other nodes. */
     private static final long YIELD_NS = 1_000_000_000L;
+    private static final long BURST_PAUSE_NS = 3_000_000_000L;
     private static final int FAILURES_BEFORE_REPORT = 4;
 
     private final int nodeId;
@@ -45,6 +48,8 @@ public final class SnapshotReplicator
     private long nextYieldNs;
     private long checkedChangeCount = -1;
     private boolean hasFailures;
+    private boolean isInBurst;
+    private long burstNs;
 
     /** The download state of one market. */
     private static final class MarketDownload
@@ -123,7 +128,8 @@ public final class SnapshotReplicator
             yieldToOtherSources();
         }
 
-        if (null == current)
+        pauseAtBurst(nowNs);
+        if (null == current && (!isInBurst || nowNs - burstNs >= BURST_PAUSE_NS))
         {
             current = due.poll();
             if (null != current)
@@ -134,6 +140,19 @@ public final class SnapshotReplicator
         }
 
         return work;
+    }
+
+    /** In a swap of many markets, two round trips for each would delay their appends. The first market stands for all. */
+    private void pauseAtBurst(final long nowNs)
+    {
+        burstNs = isInBurst ? burstNs : nowNs;
+        isInBurst = isInBurst ? !due.isEmpty() : due.size() > MarketCounts.FEW_MAX && canWait(due.element());
+    }
+
+    private static boolean canWait(final MarketDownload download)
+    {
+        return download.market.hasFollowers() && lastLocalTxid(download.sharedState) > 0 &&
+            FollowerState.AWAITING_SNAPSHOT != download.sharedState.followerProgress().state();
     }
 
     /** A dead node must not delay the snapshot that a new standby needs from another one. */

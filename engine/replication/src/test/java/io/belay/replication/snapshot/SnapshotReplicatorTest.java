@@ -269,4 +269,24 @@ class SnapshotReplicatorTest
         assertEquals(GAMMA, requests.get(0).toNodeId());
         assertEquals(1, requests.get(0).fromTxid());
     }
+
+    @Test
+    void shouldGiveWayToASwapOfManyMarketsForThreeSeconds()
+    {
+        for (long id = 1_000; id < 1_200; id++)
+        {
+            replicator.add(new MarketDefinition("M" + id, id, TestCluster.ALPHA, TestCluster.BETA, 2, 0, 0, 0,
+                List.of(TestCluster.ALPHA, TestCluster.BETA, GAMMA), 2));
+            final SharedMarketStates.SharedState.JournalAgentWriter state = sharedStates.get(id).new JournalAgentWriter();
+            state.follow(TestCluster.ALPHA, 1);
+            final MarketHistory history = new MarketHistory(id);
+            history.restore(3, 1, 1, 1, 0, 0, 0);
+            state.triggerSnapshotRequest(history);
+        }
+
+        pass(2_990);
+        assertEquals(0, requests.size());
+        pass(20);
+        assertEquals(1, requests.size());
+    }
 }
