@@ -19,6 +19,8 @@ final class SteadyClient implements AutoCloseable
 {
     private static final int RESEND_BUFFER_LENGTH = 4 << 20;
     private static final long INTERVAL_NS = 1_000_000_000L / Trio.RATE;
+    /** While the window is full, frequent polling would only take CPU time from the nodes. */
+    private static final long BLOCKED_PARK_NS = 1_000_000;
     private static final long POLL_INTERVAL_MS = 10;
 
     private final Thread thread = new Thread(this::run, "steady-client");
@@ -134,7 +136,7 @@ final class SteadyClient implements AutoCloseable
 
             if (0 == work)
             {
-                LockSupport.parkNanos(INTERVAL_NS);
+                LockSupport.parkNanos(System.nanoTime() - dueNs > BLOCKED_PARK_NS ? BLOCKED_PARK_NS : INTERVAL_NS);
             }
         }
     }
