@@ -248,9 +248,12 @@ class TwoClustersTest
         gamma.start();
         nodes.pass(30 * TestNodes.SECOND_NS);
 
+        assertEquals("DURABLE W=1", nodes.node(TestNodes.ALPHA).append(BTC, "b"));
+        nodes.node(TestNodes.ALPHA).kill();
+        nodes.pass(30 * TestNodes.SECOND_NS);
+
         assertNotEquals(OwnerState.LIVE, gamma.view(BTC).state(), nodes::toString);
         assertEquals(Set.of(nodes.node(TestNodes.ALPHA).journal.journalId()), requesters);
-        assertEquals("DURABLE W=1", nodes.node(TestNodes.ALPHA).append(BTC, "b"));
     }
 
     /** Returns a set that collects the journals which request the permit. Each of them gets it. */

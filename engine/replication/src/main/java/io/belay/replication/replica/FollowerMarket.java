@@ -206,7 +206,7 @@ final class FollowerMarket implements FollowerSubscription
 
         if (FollowerResponseCode.FOREIGN == response.code())
         {
-            progress.onForeignOwner(nowNs + timing.timeoutNs());
+            progress.onForeignOwner();
             onForeignOwner(ownerNodeId);
         }
         else if (mayFollow(ownerNodeId, response.epoch(), nowNs))

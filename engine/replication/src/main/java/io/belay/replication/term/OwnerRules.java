@@ -151,7 +151,7 @@ final class OwnerRules
             return null;
         }
 
-        if (!hasBeenLive && market.sharedState().followerProgress().hasForeignOwner(nowNs))
+        if (!hasBeenLive && market.sharedState().followerProgress().hasSeenForeignOwner())
         {
             reportForeignOwner();
             isStandbyUnavailable = false;
@@ -193,8 +193,8 @@ final class OwnerRules
         if (!hasReportedForeignOwner)
         {
             hasReportedForeignOwner = true;
-            market.reportCondition("this node and the market's running owner have journals of different clusters, so this " +
-                "node does not continue on its own; stop the node that has the wrong directory", false);
+            market.reportCondition("the local journal belongs to another cluster than the running owner's, so this node does " +
+                "not continue on its own; stop the node with the wrong directory, and restart this one if it is right", false);
         }
     }
 

@@ -18,7 +18,6 @@ public final class FollowerProgress
     private volatile boolean isFollower;
     private volatile long ownerCommittedPosition;
     private volatile long responseNs;
-    private volatile long foreignUntilNs;
     private volatile boolean hasSeenForeignOwner;
 
     /** Returns {@code WAITING} if this node is not a follower, or if no owner has responded recently. */
@@ -124,17 +123,15 @@ public final class FollowerProgress
         return null == truncation.get() ? null : truncation.getAndSet(null);
     }
 
-    /** Records that an owner of another cluster has responded, which counts as running until the given time. */
-    public void onForeignOwner(final long untilNs)
+    public void onForeignOwner()
     {
-        foreignUntilNs = untilNs;
         hasSeenForeignOwner = true;
     }
 
-    /** Returns whether a running member owns the market with the history of another cluster than this node's. */
-    public boolean hasForeignOwner(final long nowNs)
+    /** Returns whether an owner with another cluster's history has responded. If it has died since, it may still be right. */
+    public boolean hasSeenForeignOwner()
     {
-        return hasSeenForeignOwner && nowNs - foreignUntilNs < 0;
+        return hasSeenForeignOwner;
     }
 
     public void onState(final FollowerState newState, final String newProblem)
@@ -148,6 +145,7 @@ public final class FollowerProgress
         responseNs = nowNs;
         ownerCommittedPosition = committedPosition;
         isFollower = true;
+        hasSeenForeignOwner = false;
     }
 
     /** Records that the local journal has accepted a replication session, as the standby's or as the owner's. */
