@@ -1114,8 +1114,8 @@ final class PlantedFaults
             edit("FailoverCandidate", " && node.id() == chain.standbyNodeId(newest);", ";"),
             edit("OwnerValidator", "case TOKEN -> chain.mayGoAlone(sink.journalId()) ?", "case TOKEN -> !chain.isEmpty() ?")),
         fault("renew-a-lease-through-a-follower", "a follower grants no read lease", Scenario.LEASE_BESIDE_A_FOLLOWER, 1,
-            edit("OwnerLease", "market.replicas.hasRemoteReplica() ?",
-                "market.replicas.hasRemoteReplica() && null == market.selector.bestFollower(market.standbyNodeId()) ?")),
+            edit("OwnerLease", "requestedEpoch = market.log().epoch();", "requestedEpoch = market.log().epoch(); " +
+                "if (null != market.selector.bestFollower(market.standbyNodeId())) published.extend(nowNs, wallClock.time());")),
         fault("follow-during-a-session", "R8: a session ends the subscription of a follower",
             Scenario.FOLLOWER_GETS_LATE_ENTRIES, 1,
             edit("ReplicaCore", "market.follower.onSessionOpened();", "")),

@@ -93,7 +93,7 @@ class DevClusterTest
     void shouldAcknowledgeFromTwoDisksAfterOneOfThreeNodesIsKilled() throws InterruptedException
     {
         start(" --nodes 3 --port " + UdpPorts.free(60));
-        assertRuns("scripts/belay dev kill alpha", 0, "W=2");
+        assertRuns("scripts/belay dev kill alpha", 0, "BTC-USD: owner ");
         assertRuns("until " + APPEND + "; do :; done", 0, " w=2"); // A busy machine may cause another swap.
         assertRuns("kill $DEV; wait $DEV", 143, "");
     }
