@@ -16,6 +16,7 @@ final class WakeNotifier implements AutoCloseable
     private final SocketChannel[] connections = new SocketChannel[WakeTable.SLOTS];
     private final long[] ids = new long[WakeTable.SLOTS];
     private final ByteBuffer signal = ByteBuffer.allocateDirect(1);
+    private int checkedSlot;
 
     WakeNotifier(final WakeTable table, final boolean isAgent)
     {
@@ -60,7 +61,19 @@ final class WakeNotifier implements AutoCloseable
             if (table.tryClearAsleep(slot, isAgent))
             {
                 signal(slot);
+                closeNextIfExited();
             }
+        }
+    }
+
+    /** Checks one connection, in rotation. A thread that has exited is never signalled, so no failure closes its connection. */
+    private void closeNextIfExited()
+    {
+        checkedSlot = (checkedSlot + 1) % WakeTable.SLOTS;
+        if (null != connections[checkedSlot] && ids[checkedSlot] != table.id(checkedSlot))
+        {
+            CloseHelper.quietClose(connections[checkedSlot]);
+            connections[checkedSlot] = null;
         }
     }
 
