@@ -24,13 +24,14 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
      * @param positions the frames after which the reader begins.
      */
     static Workloads start(final Site site, final Timeline timeline, final SiteCommand.Plan plan, final int number,
-        final Map<String, ReadPosition> positions) throws IOException
+        final Map<String, ReadPosition> positions) throws IOException, InterruptedException
     {
         final Machine machine = site.pair().get(0);
         final Workloads load = new Workloads(new Trader(machine, number, plan.seconds(), plan.seed()), new EngineGateway(),
             new Members(site, timeline, number), new Bank(site, timeline, "t" + number, plan.seed()),
             new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
+        Wait.atMost(Wait.TIMEOUT_MS, machine::isReady); // The start of its JVM is no outage of the site.
         List.of(load.bank, load.redis, load.reader).forEach(ClientThread::start);
 
         return load;
