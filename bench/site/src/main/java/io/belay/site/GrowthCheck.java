@@ -40,9 +40,10 @@ final class GrowthCheck
         {
             final List<Long> amounts = healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).get(name))
                 .filter(Objects::nonNull).toList();
-            final long[] medians = IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part, PARTS)).toArray();
+            final long tolerance = (long)factor * resource.tolerance;
+            final long[] medians = medians(amounts);
             final long rise = medians[2] - medians[0];
-            if (rise > (long)factor * resource.tolerance + largestFall(amounts) &&
+            if (rise > tolerance + largestFall(amounts) + releasedElsewhere(healthy, resource, name) &&
                 4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
             {
                 failures.add(name + " keeps using more " + resource.text + ": " + Arrays.toString(medians));
@@ -50,6 +51,27 @@ final class GrowthCheck
         }));
 
         return failures;
+    }
+
+    /** Returns by how much a service's descriptors have fallen on the other machines. They move with its markets and clients. */
+    private static long releasedElsewhere(final List<Usage> healthy, final Usage.Resource resource, final String name)
+    {
+        if (Usage.Resource.DESCRIPTORS != resource)
+        {
+            return 0;
+        }
+
+        final String service = " " + name.substring(name.indexOf(' ') + 1);
+        final long[] medians = medians(healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).entrySet()
+            .stream().filter((each) -> each.getKey().endsWith(service) && !name.equals(each.getKey()))
+            .mapToLong(Map.Entry::getValue).sum()).toList());
+
+        return Math.max(0, medians[0] - medians[2]);
+    }
+
+    private static long[] medians(final List<Long> amounts)
+    {
+        return IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part, PARTS)).toArray();
     }
 
     private static long largestFall(final List<Long> amounts)

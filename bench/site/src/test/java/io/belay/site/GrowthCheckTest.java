@@ -73,4 +73,18 @@ class GrowthCheckTest
         CloseHelper.closeAll(leaked);
         assertTrue(GrowthCheck.growingResources(usages).toString().contains("test keeps using more descriptors"));
     }
+
+    @Test
+    void shouldAcceptDescriptorsThatHaveMovedFromTheSameServiceOnAnotherMachine()
+    {
+        assertEquals(List.of(), checkBeside("beta node", 1));
+        assertEquals(1, checkBeside("beta node", 2).size());
+        assertEquals(1, checkBeside("beta kv", 1).size());
+    }
+
+    private static List<String> checkBeside(final String shrinkingProcess, final long growth)
+    {
+        return GrowthCheck.growingResources(IntStream.range(0, 90).mapToObj((time) -> new Usage(5.0 * time, true,
+            Map.of(Usage.Resource.DESCRIPTORS, Map.of("alpha node", growth * time, shrinkingProcess, 90L - time)))).toList());
+    }
 }
