@@ -31,7 +31,7 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
             new Members(site, timeline, number), new Bank(site, timeline, "t" + number, plan.seed()),
             new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
-        Wait.atMost(Wait.TIMEOUT_MS, machine::isReady); // The start of its JVM is no outage of the site.
+        Wait.atMost(Wait.TIMEOUT_MS, machine::isReady); // The start of its JVM must not count as an outage.
         List.of(load.bank, load.redis, load.reader).forEach(ClientThread::start);
 
         return load;
