@@ -1,6 +1,7 @@
 package io.belay.cli.site;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,8 +13,12 @@ import java.util.TreeMap;
 
 import io.belay.fanout.Archive;
 import io.belay.journal.ClientWindows;
+import io.belay.journal.CorruptJournalException;
+import io.belay.journal.EntryRetiredException;
+import io.belay.journal.SnapshotException;
 import io.belay.kv.backup.ShardLog;
 import io.belay.kv.backup.StoreCut;
+import io.belay.kv.backup.StoreFinder;
 import io.belay.runner.internal.OutputIds;
 import io.belay.sbe.runner.Flag;
 import io.belay.sbe.runner.MessageHeaderDecoder;
@@ -36,6 +41,9 @@ final class ConsistentPoint
     private static final int TAIL_FACTOR = 16;
     /** The frames that a deduplication table stores per client. If more were discarded, it would take some for stored ones. */
     private static final int DISCARDED_OUTPUTS_MAX = 2 * ClientWindows.WINDOW;
+    /** The search may read a journal file for each market, while the site is down. */
+    private static final int SEARCHED_MARKETS_MAX = 200;
+    private static final String NAME_THE_STORE = "pass its markets with -Dbelay.kv.NAME.markets";
 
     private final LocalLogs logs;
     private final List<String> followed;
@@ -69,9 +77,10 @@ final class ConsistentPoint
         return warnings;
     }
 
-    void alignStores(final Map<String, List<String>> stores) throws IOException
+    /** Takes the markets of each configured store. If there is none, it looks for stores in the logs, as a rebuild does. */
+    void alignStores(final Map<String, List<String>> configured) throws IOException
     {
-        for (final Map.Entry<String, List<String>> store : stores.entrySet())
+        for (final Map.Entry<String, List<String>> store : (configured.isEmpty() ? findStores() : configured).entrySet())
         {
             final List<String> markets = store.getValue();
             final boolean isAligned = followed.containsAll(markets) ?
@@ -83,6 +92,38 @@ final class ConsistentPoint
                     ". Run 'belay kv shards --check' after the promotion");
             }
         }
+    }
+
+    private Map<String, List<String>> findStores()
+    {
+        if (followed.size() > SEARCHED_MARKETS_MAX)
+        {
+            warnings.add("there are too many markets to search them for sharded stores. If you have one, " + NAME_THE_STORE);
+            return Map.of();
+        }
+
+        final StoreFinder finder = new StoreFinder();
+        final List<String> unknown = new ArrayList<>();
+        for (final String market : followed)
+        {
+            try
+            {
+                finder.add(market, logs.mayBeShard(market) ? logs.shardLog(market, true) : ShardLog.EMPTY);
+            }
+            catch (final IOException | CorruptJournalException | EntryRetiredException | SnapshotException ex)
+            {
+                unknown.add(market); // A damaged file of a market that is no shard must not prevent the promotion.
+            }
+        }
+
+        unknown.addAll(finder.unassigned());
+        if (!unknown.isEmpty())
+        {
+            warnings.add("the logs do not show which sharded store, if any, has " + String.join(", ", unknown) +
+                ". To end such a store at a consistent point, " + NAME_THE_STORE);
+        }
+
+        return finder.stores();
     }
 
     /** Returns whether the cut is known to have the causes of what the snapshots contain. */

@@ -50,11 +50,25 @@ final class LocalLogs
         return new Cursor(history(market), fromPosition);
     }
 
+    /** A shard has frames, and a snapshot of those that the journal lacks. */
+    boolean mayBeShard(final String market) throws IOException
+    {
+        final MarketHistory history = history(market);
+
+        return history.lastTxid() > 0 && (1 == firstTxid(history) ||
+            snapshots.all(history.marketId()).stream().anyMatch((each) -> each.txid() + 1 >= firstTxid(history)));
+    }
+
+    private long firstTxid(final MarketHistory history)
+    {
+        return Math.max(journal.firstTxid(history.marketId()), history.chain().baseTxid() + 1);
+    }
+
     /** Returns a shard's log from its newest snapshot on, or else as much of it as the journal and the snapshots provide. */
     ShardLog shardLog(final String market, final boolean isFromNewest) throws IOException
     {
         final MarketHistory history = history(market);
-        final long firstTxid = Math.max(journal.firstTxid(history.marketId()), history.chain().baseTxid() + 1);
+        final long firstTxid = firstTxid(history);
         final List<StoredSnapshot> usable = new ArrayList<>(snapshots.all(history.marketId()));
         usable.removeIf((each) -> each.txid() + 1 < firstTxid || each.position() > history.lastPosition() ||
             (each.epoch() != history.chain().epochAt(each.position()) && !history.chain().isTrimmedAt(each.position())));
