@@ -8,6 +8,7 @@ import static io.belay.fixture.Commands.belay;
 import static io.belay.fixture.Commands.expect;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -30,6 +31,7 @@ import io.belay.fixture.JournalContent;
 import io.belay.node.config.FilesKeys;
 import io.belay.transport.Await;
 import io.belay.wire.MarketId;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -264,6 +266,27 @@ class ColdTierTest
         assertEquals(20, cluster.market(BTC).append(ALPHA, 1, 100));
         expect(0, "txid=18", belay("restore", cluster.beta().directory(), "--market", BTC, "--out", copy));
         assertEquals("as of 18", Files.readString(copy));
+    }
+
+    @Test
+    void shouldNotBlameRetentionForTheEntriesThatANewStandbyNeverHad()
+    {
+        cluster.with("belay.journal.retention.bytes", "4m");
+        cluster.startNodes();
+        final BackgroundCommand first = cluster.files().start(ALPHA);
+        awaitStored(cold, cluster.market(BTC).append(ALPHA, 2, LARGE));
+        first.close();
+        cluster.market(BTC).snapshot(ALPHA, cluster.market(BTC).append(ALPHA, 16, LARGE));
+        cluster.market(BTC).awaitRetired(ALPHA, 4);
+        cluster.beta().close();
+        IoUtil.delete(cluster.directoryOf(BETA).toFile(), false);
+        cluster.start(BETA);
+        Await.until("the standby has the snapshot", () -> 18 == cluster.beta().market(BTC).committedTxid(), cluster::log);
+
+        final BackgroundCommand standby = cluster.files().start(BETA)
+            .awaitLine("belay: cold tier: market 'BTC-USD' begins after txid 18 on this node");
+        assertFalse(standby.output().contains("GAP in market 'BTC-USD'"), standby::output);
+        cluster.files().start(ALPHA).awaitLine("belay: cold tier: GAP in market 'BTC-USD'");
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 
 import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.WARNING;
 
 /**
  * Reads all markets of the node and uploads them to the cold tier. A market whose upload fails is retried without delaying the
@@ -221,12 +222,27 @@ final class ColdUploadSession implements SupervisedWorker.Session
                 throw ex;
             }
 
-            worker.logger().log(ERROR,
-                "GAP in market '" + ex.market() + "': the node has deleted entries that " + store + " does not have. " +
-                "If they include frames that the other node's process does not upload, a rebuild needs a new snapshot. " +
-                "Increase belay.readers.keep.bytes to retain entries longer");
+            logMissingEntries(worker.logger(), ex.market());
 
             return true;
+        }
+    }
+
+    /** A new standby or follower begins with the owner's snapshot, which is usually ahead of the owner's uploads. */
+    private void logMissingEntries(final System.Logger log, final String market) throws IOException
+    {
+        final MarketHistory history = node.markets().get(MarketId.of(market));
+        if (null != history && history.chain().basePosition() > state.markets.get(market).progress.position() &&
+            !node.owned().get().contains(market))
+        {
+            log.log(WARNING, "market '" + market + "' begins after txid " + history.chain().baseTxid() + " on this node, so " +
+                "another node must upload the earlier entries to " + store + "; 'belay files check' shows whether it has");
+        }
+        else
+        {
+            log.log(ERROR, "GAP in market '" + market + "': the node has deleted entries that " + store + " does not have. " +
+                "If they include frames that the other node's process does not upload, a rebuild needs a new snapshot. " +
+                "Increase belay.readers.keep.bytes to retain entries longer");
         }
     }
 
