@@ -32,13 +32,18 @@ abstract class ClientThread
             }
             catch (final IOException | RuntimeException ex)
             {
-                if (!isStopping)
-                {
-                    timeline.fail(Check.RECOVERY, "the client " + thread.getName() + " has failed: " + ex);
-                }
+                onFailure(ex);
             }
         }
         while (!isStopping && continuesAfter(5_000));
+    }
+
+    final void onFailure(final Exception failure)
+    {
+        if (!isStopping)
+        {
+            timeline.fail(Check.RECOVERY, "the client " + thread.getName() + " has failed: " + failure);
+        }
     }
 
     final boolean continuesAfter(final long pauseMs) throws InterruptedException

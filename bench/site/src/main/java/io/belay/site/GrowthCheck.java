@@ -24,8 +24,10 @@ final class GrowthCheck
      * Divides the healthy samples of a period into thirds. A resource grows if its median rises by more than its tolerance from
      * the first third to the last, with at least a quarter of that rise in each step. A warm-up or a single step does not count.
      * Nor does a rise within the range in which the resource also falls: a store has more descriptors with more shards.
+     *
+     * @param hasEvents whether markets and clients may have moved between the machines.
      */
-    static List<String> growingResources(final List<Usage> period)
+    static List<String> growingResources(final List<Usage> period, final boolean hasEvents)
     {
         final List<Usage> healthy = period.stream().filter(Usage::isHealthy).toList();
         if (healthy.size() < PARTS)
@@ -43,7 +45,7 @@ final class GrowthCheck
             final long tolerance = (long)factor * resource.tolerance;
             final long[] medians = medians(amounts);
             final long rise = medians[2] - medians[0];
-            if (rise > tolerance + largestFall(amounts) + releasedElsewhere(healthy, resource, name) &&
+            if (rise > tolerance + largestFall(amounts) + (hasEvents ? releasedElsewhere(healthy, resource, name) : 0) &&
                 4 * Math.min(medians[1] - medians[0], medians[2] - medians[1]) >= rise)
             {
                 failures.add(name + " keeps using more " + resource.text + ": " + Arrays.toString(medians));

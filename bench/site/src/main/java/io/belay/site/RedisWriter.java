@@ -1,6 +1,7 @@
 package io.belay.site;
 
 import io.belay.bench.demo.Transfer;
+import io.belay.support.thread.Daemons;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 import redis.clients.jedis.exceptions.JedisException;
@@ -8,6 +9,7 @@ import redis.clients.jedis.resps.StreamEntry;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,12 +19,14 @@ final class RedisWriter extends ClientThread
 {
     private static final long PAUSE_MS = 300;
     private static final int TIMEOUT_MS = 3_000;
+    /** A longer turn continues in the background, so that one gateway's delay does not count as a stall of the others. */
+    private static final long TURN_MS = 1_000;
 
     private final Site site;
     private final String name;
     private final List<String> acknowledged = Collections.synchronizedList(new ArrayList<>());
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
-    private long number;
+    private long lastNumber;
 
     RedisWriter(final Site site, final Timeline timeline, final String name)
     {
@@ -40,27 +44,50 @@ final class RedisWriter extends ClientThread
     @Override
     void run() throws InterruptedException
     {
+        final Map<String, Thread> turns = new HashMap<>();
         for (int turn = 0; continuesAfter(PAUSE_MS); turn++)
         {
             final List<Machine> machines = site.nodes();
             final Machine machine = machines.get(turn % machines.size());
-            counts.putIfAbsent(workload(machine), 0L);
-            try (Jedis redis = new Jedis(machine.host().address(), SiteSetup.REDIS_PORT, TIMEOUT_MS))
+            final Thread previous = turns.get(machine.name());
+            if (null == previous || !previous.isAlive())
             {
-                redis.auth(SiteSetup.REDIS_PASSWORD);
-                writeAndRead(redis);
-                counts.merge(workload(machine), 1L, Long::sum);
+                final long number = ++lastNumber;
+                final Thread thread = Daemons.create(workload(machine), () -> useGateway(machine, number));
+                turns.put(machine.name(), thread);
+                thread.start();
+                thread.join(TURN_MS);
             }
-            catch (final JedisException ex)
-            {
-                timeline.log("office " + workload(machine), ex.toString());
-            }
+        }
+
+        for (final Thread thread : turns.values())
+        {
+            thread.join();
         }
     }
 
-    private void writeAndRead(final Jedis redis)
+    private void useGateway(final Machine machine, final long number)
     {
-        final Map<String, String> fields = Map.of("data", name + "-" + ++number);
+        counts.putIfAbsent(workload(machine), 0L);
+        try (Jedis redis = new Jedis(machine.host().address(), SiteSetup.REDIS_PORT, TIMEOUT_MS))
+        {
+            redis.auth(SiteSetup.REDIS_PASSWORD);
+            writeAndRead(redis, number);
+            counts.merge(workload(machine), 1L, Long::sum);
+        }
+        catch (final JedisException ex)
+        {
+            timeline.log("office " + workload(machine), ex.toString());
+        }
+        catch (final RuntimeException ex)
+        {
+            onFailure(ex);
+        }
+    }
+
+    private void writeAndRead(final Jedis redis, final long number)
+    {
+        final Map<String, String> fields = Map.of("data", name + "-" + number);
         final StreamEntryID id = redis.xadd(SiteSetup.FEED, StreamEntryID.NEW_ENTRY, fields);
         acknowledged.add(fields.get("data"));
         final List<StreamEntry> read = redis.xrange(SiteSetup.FEED, id, id);

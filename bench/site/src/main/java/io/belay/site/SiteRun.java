@@ -174,7 +174,7 @@ final class SiteRun
         final boolean isLong = timeline.now() - start >= 3 * WARM_UP_SECONDS;
         if (isLong)
         {
-            timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start + WARM_UP_SECONDS)));
+            timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start + WARM_UP_SECONDS), true));
         }
 
         runWithoutEvents(quietSeconds);
@@ -244,7 +244,7 @@ final class SiteRun
         TimeUnit.SECONDS.sleep(seconds);
         timeline.failAll(Check.HEALTH, HealthCheck.falseAlarms(timeline.samplesSince(start)));
         timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(start)));
-        timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start)));
+        timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start), false));
         monitor.awaitRecovery();
     }
 

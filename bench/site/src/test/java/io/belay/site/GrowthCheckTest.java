@@ -25,7 +25,7 @@ class GrowthCheckTest
     {
         return GrowthCheck.growingResources(IntStream.range(0, 90)
             .mapToObj((time) -> new Usage(5.0 * time, isHealthy, Map.of(resource, Map.of("alpha", amount.applyAsLong(time)))))
-            .toList());
+            .toList(), true);
     }
 
     @ParameterizedTest
@@ -71,20 +71,22 @@ class GrowthCheckTest
         }
 
         CloseHelper.closeAll(leaked);
-        assertTrue(GrowthCheck.growingResources(usages).toString().contains("test keeps using more descriptors"));
+        assertTrue(GrowthCheck.growingResources(usages, false).toString().contains("test keeps using more descriptors"));
     }
 
     @Test
     void shouldAcceptDescriptorsThatHaveMovedFromTheSameServiceOnAnotherMachine()
     {
-        assertEquals(List.of(), checkBeside("beta node", 1));
-        assertEquals(1, checkBeside("beta node", 2).size());
-        assertEquals(1, checkBeside("beta kv", 1).size());
+        assertEquals(List.of(), checkBeside("beta node", 1, true));
+        assertEquals(1, checkBeside("beta node", 1, false).size());
+        assertEquals(1, checkBeside("beta node", 2, true).size());
+        assertEquals(1, checkBeside("beta kv", 1, true).size());
     }
 
-    private static List<String> checkBeside(final String shrinkingProcess, final long growth)
+    private static List<String> checkBeside(final String shrinkingProcess, final long growth, final boolean hasEvents)
     {
         return GrowthCheck.growingResources(IntStream.range(0, 90).mapToObj((time) -> new Usage(5.0 * time, true,
-            Map.of(Usage.Resource.DESCRIPTORS, Map.of("alpha node", growth * time, shrinkingProcess, 90L - time)))).toList());
+            Map.of(Usage.Resource.DESCRIPTORS, Map.of("alpha node", growth * time, shrinkingProcess, 90L - time)))).toList(),
+            hasEvents);
     }
 }
