@@ -162,8 +162,9 @@ class SecondSiteTest
         final CommandRun plan = awaitOutput("consistentWith=\"second\"", GAMMA, "site", "promote");
         assertTrue(1 == plan.code() && plan.out().contains("Entries that only node 'delta' has are lost"), plan::toString);
         final CommandRun unconfigured = at(GAMMA, "site", "promote", "-Dbelay.kv.limits.markets=" + STORE);
-        assertEquals(planLines(plan), planLines(unconfigured), unconfigured::toString);
-        assertFalse(unconfigured.err().contains("WARNING"), unconfigured::toString);
+        assertTrue(unconfigured.err().replace('\n', ' ').contains("lacks a sharded store among the markets limits, second. "),
+            unconfigured::toString);
+        assertFalse(plan.err().contains("WARNING"), plan::toString);
         final CommandRun partial = at(GAMMA, "site", "promote", "-Dbelay.market.second.followers=delta");
         assertTrue(partial.err().contains("WARNING: store 'limits' may be inconsistent"), partial::toString);
         expect(0, "DONE", at(GAMMA, "site", "promote", "--accept-loss"));
@@ -381,11 +382,6 @@ class SecondSiteTest
     {
         cluster.node(node).close();
         cluster.start(node, overrides);
-    }
-
-    private static List<String> planLines(final CommandRun run)
-    {
-        return run.out().lines().filter((line) -> line.startsWith("plan ")).toList();
     }
 
     private CommandRun at(final String node, final String... command)

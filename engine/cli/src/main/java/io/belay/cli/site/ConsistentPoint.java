@@ -1,7 +1,6 @@
 package io.belay.cli.site;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 import io.belay.fanout.Archive;
 import io.belay.journal.ClientWindows;
@@ -43,7 +43,8 @@ final class ConsistentPoint
     private static final int DISCARDED_OUTPUTS_MAX = 2 * ClientWindows.WINDOW;
     /** The search may read a journal file for each market, while the site is down. */
     private static final int SEARCHED_MARKETS_MAX = 200;
-    private static final String NAME_THE_STORE = "pass its markets with -Dbelay.kv.NAME.markets";
+    private static final String NAME_THE_STORE =
+        "Unless you pass its belay.kv.NAME.markets, such a store may keep parts of transactions";
 
     private final LocalLogs logs;
     private final List<String> followed;
@@ -77,10 +78,10 @@ final class ConsistentPoint
         return warnings;
     }
 
-    /** Takes the markets of each configured store. If there is none, it looks for stores in the logs, as a rebuild does. */
-    void alignStores(final Map<String, List<String>> configured) throws IOException
+    void alignStores(final Map<String, List<String>> stores) throws IOException
     {
-        for (final Map.Entry<String, List<String>> store : (configured.isEmpty() ? findStores() : configured).entrySet())
+        warnAboutUnconfiguredShards(stores);
+        for (final Map.Entry<String, List<String>> store : stores.entrySet())
         {
             final List<String> markets = store.getValue();
             final boolean isAligned = followed.containsAll(markets) ?
@@ -94,17 +95,24 @@ final class ConsistentPoint
         }
     }
 
-    private Map<String, List<String>> findStores()
+    /** The logs may not show all markets of a store, and a cut across the wrong ones would discard frames. So this only warns. */
+    private void warnAboutUnconfiguredShards(final Map<String, List<String>> stores)
     {
-        if (followed.size() > SEARCHED_MARKETS_MAX)
+        final Set<String> others = new TreeSet<>(followed);
+        stores.values().forEach((markets) -> markets.forEach(others::remove));
+        if (others.size() > SEARCHED_MARKETS_MAX)
         {
-            warnings.add("there are too many markets to search them for sharded stores. If you have one, " + NAME_THE_STORE);
-            return Map.of();
+            if (stores.isEmpty())
+            {
+                warnings.add("there are too many markets to search them for a sharded store. " + NAME_THE_STORE);
+            }
+
+            return;
         }
 
         final StoreFinder finder = new StoreFinder();
-        final List<String> unknown = new ArrayList<>();
-        for (final String market : followed)
+        final Set<String> shards = new TreeSet<>();
+        for (final String market : others)
         {
             try
             {
@@ -112,18 +120,17 @@ final class ConsistentPoint
             }
             catch (final IOException | CorruptJournalException | EntryRetiredException | SnapshotException ex)
             {
-                unknown.add(market); // A damaged file of a market that is no shard must not prevent the promotion.
+                warnings.add("it is unknown whether market " + market + " is a shard: " + ex.getMessage());
             }
         }
 
-        unknown.addAll(finder.unassigned());
-        if (!unknown.isEmpty())
+        finder.stores().values().stream().filter((markets) -> markets.size() > 1).forEach(shards::addAll);
+        shards.addAll(finder.unassigned());
+        if (!shards.isEmpty())
         {
-            warnings.add("the logs do not show which sharded store, if any, has " + String.join(", ", unknown) +
-                ". To end such a store at a consistent point, " + NAME_THE_STORE);
+            warnings.add("the configuration lacks a sharded store among the markets " + String.join(", ", shards) + ". " +
+                NAME_THE_STORE);
         }
-
-        return finder.stores();
     }
 
     /** Returns whether the cut is known to have the causes of what the snapshots contain. */

@@ -17,6 +17,7 @@ import io.belay.journal.CorruptJournalException;
 import io.belay.journal.EntryRetiredException;
 import io.belay.journal.HlcText;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.SnapshotException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -99,7 +100,8 @@ public final class SitePromoteCommand implements Callable<Integer>
             if (!isLossAccepted)
             {
                 options.printResult("check the site promotion", check);
-                note("Frames after each endTxid would be lost, even if they were acknowledged. Make sure that the other site " +
+                note("Frames after each endTxid would be lost, even if they were acknowledged. Some may have been appended " +
+                    "before lastTime, because timestamps run ahead after a change of owner. Make sure that the other site " +
                     "is down, stop the clients of sharded stores, and repeat the command with --accept-loss.");
                 return ExitCodes.NEGATIVE;
             }
@@ -119,7 +121,7 @@ public final class SitePromoteCommand implements Callable<Integer>
 
             return change.isDone() ? ExitCodes.OK : ExitCodes.NEGATIVE;
         }
-        catch (final IOException | CorruptJournalException | EntryRetiredException ex)
+        catch (final IOException | CorruptJournalException | EntryRetiredException | SnapshotException ex)
         {
             note("belay: no market was promoted, because the logs in " + config.directory() + " cannot be read: " + ex);
             return ExitCodes.PRECONDITION;
