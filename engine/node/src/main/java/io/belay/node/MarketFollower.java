@@ -103,8 +103,8 @@ public record MarketFollower(
                 "being transferred";
             case DIVERGED -> follower + " has entries that the owner lacks: export them, and discard them with " +
                 "'belay rejoin --accept-loss'";
-            case FOREIGN -> follower + " has the journal of another cluster: check its configuration, and empty its directory " +
-                "only if its entries are not needed";
+            case FOREIGN -> follower + " has the journal of another cluster than the owner's: either may use the wrong " +
+                "directory, so check both, and empty one only if its entries are not needed";
             case FAILED -> follower + " cannot write its journal: check its disk";
             case NOT_CONFIGURED -> "node " + name + " runs version 0.3 or lacks belay.market.followers, so it neither follows " +
                 "nor feeds followers, and as the owner it may ignore w.min: upgrade it, or restart it with the same settings";

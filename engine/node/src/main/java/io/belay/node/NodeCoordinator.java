@@ -238,7 +238,7 @@ public final class NodeCoordinator implements AutoCloseable
             text.matches("(?is).*(timeout|heartbeat).*") ? "timed out: check whether its machine or disk is overloaded" :
             Coordinator.isFailureToJoinLog(error) ? "fell behind during an election, and restarts automatically: no action " +
             "is needed unless 'belay cluster status' keeps showing it as away or behind" :
-            "reported an error: restart it if 'belay cluster status' shows it as away or behind";
+            "reported an error: restart it if 'belay cluster status' shows it as away or behind, unless its disk is full";
 
         return "coordinator " + name + " " + meaning + " (" + text.replaceFirst("^(ERROR|FATAL) - ", "") + ")";
     }

@@ -249,6 +249,8 @@ class TwoClustersTest
         nodes.pass(30 * TestNodes.SECOND_NS);
 
         assertEquals("DURABLE W=1", nodes.node(TestNodes.ALPHA).append(BTC, "b"));
+        final String rejoin = gamma.command(Command.REJOIN, BTC, "", true, false);
+        assertTrue(rejoin.startsWith("FAILED") && rejoin.contains("another cluster than the owner's, so nothing"), rejoin);
         nodes.node(TestNodes.ALPHA).kill();
         nodes.pass(30 * TestNodes.SECOND_NS);
 

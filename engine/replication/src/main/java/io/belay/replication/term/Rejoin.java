@@ -14,6 +14,8 @@ import io.belay.sbe.repair.FollowerState;
 final class Rejoin implements SiteChange
 {
     private static final long PROGRESS_TIMEOUT_NS = 10_000_000_000L;
+    private static final String FOREIGN_OWNER = "the local journal belongs to another cluster than the owner's, so nothing " +
+        "is discarded; check that both nodes use the right directories";
 
     private final List<OwnerMarket> markets;
     private final CommandReply reply;
@@ -51,7 +53,7 @@ final class Rejoin implements SiteChange
         final long positions = pending.stream().mapToLong((market) -> market.sharedState().durablePosition()).sum();
         deadlineNs = positions == pendingPositions ? deadlineNs : nowNs + PROGRESS_TIMEOUT_NS;
         pendingPositions = positions;
-        if (!pending.isEmpty() && nowNs - deadlineNs < 0)
+        if (!pending.stream().allMatch(this::hasForeignOwner) && nowNs - deadlineNs < 0)
         {
             return false;
         }
@@ -88,11 +90,19 @@ final class Rejoin implements SiteChange
         }
     }
 
-    private static String describeProblem(final OwnerMarket market)
+    private String describeProblem(final OwnerMarket market)
     {
         final String problem = market.sharedState().followerProgress().problem();
 
-        return problem.isEmpty() ? "no owner responds" : problem;
+        return hasForeignOwner(market) ? FOREIGN_OWNER : problem.isEmpty() ? "no owner responds" : problem;
+    }
+
+    private boolean hasForeignOwner(final OwnerMarket market)
+    {
+        final SharedMarketStates.SharedState state = market.sharedState();
+
+        return state.followerProgress().hasSeenForeignOwner() && !diverged.containsKey(market.name()) &&
+            (market.isOwner() || FollowerState.FOREIGN == state.followerProgress().state());
     }
 
     /** A follower that has only begun to compare the logs is FOLLOWING too, but lacks the owner's epoch. */
