@@ -105,7 +105,7 @@ final class RedisWriter extends ClientThread
 
     List<String> acknowledged()
     {
-        return acknowledged;
+        return List.copyOf(acknowledged);
     }
 
     /** Returns the number of successful turns of each gateway. */

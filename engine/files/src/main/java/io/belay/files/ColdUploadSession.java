@@ -229,9 +229,9 @@ final class ColdUploadSession implements SupervisedWorker.Session
     }
 
     /** A new standby or follower begins with the owner's snapshot, which is usually ahead of the owner's uploads. */
-    private void logMissingEntries(final System.Logger log, final String market) throws IOException
+    private void logMissingEntries(final System.Logger log, final String market)
     {
-        final MarketHistory history = node.markets().get(MarketId.of(market));
+        final MarketHistory history = historyOrNull(market);
         if (null != history && history.chain().basePosition() > state.markets.get(market).progress.position() &&
             !node.owned().get().contains(market))
         {
@@ -243,6 +243,19 @@ final class ColdUploadSession implements SupervisedWorker.Session
             log.log(ERROR, "GAP in market '" + market + "': the node has deleted entries that " + store + " does not have. " +
                 "If they include frames that the other node's process does not upload, a rebuild needs a new snapshot. " +
                 "Increase belay.readers.keep.bytes to retain entries longer");
+        }
+    }
+
+    /** The next step reads the journal again, and reports why it cannot. */
+    private MarketHistory historyOrNull(final String market)
+    {
+        try
+        {
+            return node.markets().get(MarketId.of(market));
+        }
+        catch (final IOException ex)
+        {
+            return null;
         }
     }
 
