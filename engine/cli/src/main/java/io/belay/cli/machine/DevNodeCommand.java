@@ -72,7 +72,8 @@ abstract class DevNodeCommand implements Callable<Integer>
             final NodeStatus.Market market = live.get(definition.name());
             out.println(definition.name() + ": " + (null != market ? describe(definition, market) :
                 "accepts no appends" +
-                    (killedNodes().isEmpty() ? "" : " until you start " + String.join(" and ", killedNodes()))));
+                    (killedNodes().isEmpty() ? "" : (1 == killedNodes().size() ? " until you start " : "; start ") +
+                    String.join(" and ", killedNodes()))));
         }
 
         if (live.size() < cluster.firstNode().markets().size() && 1 == killedNodes().size() &&

@@ -179,7 +179,8 @@ public final class SitePromoteCommand implements Callable<Integer>
         if (!settings.text(FilesKeys.COLD, "").isEmpty())
         {
             note("If this node was behind, the backup may have later frames, which a promotion leaves in an abandoned " +
-                "history. Compare each lastTxid with the storedTxid and the histories of 'belay rebuild --dry-run'.");
+                "history. Compare each lastTxid with the storedTxid and the histories of " +
+                "'belay rebuild NEW-DIR --from " + settings.text(FilesKeys.COLD, "") + " --config FILE --dry-run'.");
         }
 
         return point;
