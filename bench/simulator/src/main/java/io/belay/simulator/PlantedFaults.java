@@ -710,7 +710,7 @@ final class PlantedFaults
             edit("HistoryFence", "!CommonPoint.isOtherCluster(CommonPoint.origin(chain), originJournalId)", "true")),
         fault("resume-without-asking", "R23: a restarted owner first asks the other nodes",
             Scenario.OLD_SITE_RESTARTS_ON_A_SLOW_LINK, 1,
-            edit("TermStateMachine", "if (market.rules.awaitsOtherNodes())", "if (0 == nowNs)")),
+            edit("TermStateMachine", "market.rules.awaitsOtherNodes()", "0 == nowNs")),
         fault("wait-for-a-spare-that-is-down", "R23: the wait of a restarted owner is bounded",
             Scenario.RESTART_WITHOUT_THE_SPARES, 1,
             edit("RestartInquiry", "awaitedNodeIds.clear();", "")),

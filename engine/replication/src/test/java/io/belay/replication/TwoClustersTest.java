@@ -258,6 +258,28 @@ class TwoClustersTest
         assertEquals(Set.of(nodes.node(TestNodes.ALPHA).journal.journalId()), requesters);
     }
 
+    @Test
+    void shouldNotResumeAClusterOfOneNodeBesideTheOwnerOfAnotherCluster()
+    {
+        startThreeMembers(TestNodes.GAMMA, MarketDefinition.NOBODY);
+        final TestNode single = nodes.node(TestNodes.GAMMA);
+        single.kill();
+        single.start();
+        nodes.pass(3 * TestNodes.SECOND_NS);
+        assertEquals(OwnerState.LIVE, single.view(BTC).state(), nodes::toString);
+        nodes.nodes.forEach(TestNode::kill);
+
+        startThreeMembers(TestNodes.ALPHA, TestNodes.BETA);
+        final TestNode gamma = nodes.node(TestNodes.GAMMA);
+        gamma.kill();
+        gamma.journal = single.journal;
+        gamma.start();
+        nodes.pass(30 * TestNodes.SECOND_NS);
+
+        assertNotEquals(OwnerState.LIVE, gamma.view(BTC).state(), nodes::toString);
+        assertEquals("DURABLE W=2", nodes.node(TestNodes.ALPHA).append(BTC, "b"));
+    }
+
     /** Returns a set that collects the journals which request the permit. Each of them gets it. */
     private Set<Long> startThreeMembers(final int ownerNodeId, final int standbyNodeId)
     {
@@ -277,11 +299,12 @@ class TwoClustersTest
             {
             }
         };
-        nodes.markets.add(new MarketDefinition(BTC, MarketId.of(BTC), ownerNodeId, standbyNodeId, 2, TestNodes.SECOND_NS,
+        final int w = MarketDefinition.NOBODY == standbyNodeId ? 1 : 2;
+        nodes.markets.add(new MarketDefinition(BTC, MarketId.of(BTC), ownerNodeId, standbyNodeId, w, TestNodes.SECOND_NS,
             TestNodes.SECOND_NS, 0, List.of(TestNodes.ALPHA, TestNodes.BETA, TestNodes.GAMMA), 1));
         nodes.nodes.forEach((node) -> node.journal = emptyJournal());
         nodes.startAll();
-        assertEquals("DURABLE W=2", nodes.node(ownerNodeId).append(BTC, "a"));
+        assertEquals("DURABLE W=" + w, nodes.node(ownerNodeId).append(BTC, "a"));
         nodes.pass(TestNodes.SECOND_NS);
 
         return requesters;

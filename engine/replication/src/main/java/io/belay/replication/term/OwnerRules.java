@@ -24,6 +24,7 @@ final class OwnerRules
 {
     private static final long JOIN_TIMEOUT_NS = 500_000_000L;
     private static final int JOIN_TIMEOUT_FACTOR_MAX = 4;
+    private static final long FOREIGN_OWNER_WAIT_NS = 2_000_000_000L;
 
     private final MarketOwnership market;
     private final Quorum quorum;
@@ -41,6 +42,7 @@ final class OwnerRules
     private boolean isPermitRequestedEarly;
     private boolean hasReportedForeignOwner;
     private long unavailableSinceNs;
+    private long resumeNs;
     private int joinTimeoutFactor = 1;
 
     OwnerRules(
@@ -300,6 +302,29 @@ final class OwnerRules
     {
         return nodes.restartInquiry.isPending() && Claim.FORCED != market.term.claim() && Claim.HANDED != market.term.claim() &&
             !market.log().chain().isEmpty();
+    }
+
+    /**
+     * Returns whether a restarted owner that has followers, but no standby, must not resume. Its directory may be that of an
+     * earlier cluster of one node. No standby would reject its journal, so it gives a running owner time to do that.
+     */
+    boolean mayBeForeign(final long nowNs)
+    {
+        if (hasBeenLive || !market.definition.hasFollowers() || MarketDefinition.NOBODY != market.term.partnerNodeId() ||
+            Claim.OWNS != market.term.claim() || market.log().chain().isEmpty())
+        {
+            return false;
+        }
+
+        if (market.sharedState().followerProgress().hasSeenForeignOwner())
+        {
+            reportForeignOwner();
+            return true;
+        }
+
+        resumeNs = 0 == resumeNs ? nowNs + FOREIGN_OWNER_WAIT_NS : resumeNs;
+
+        return nowNs - resumeNs < 0;
     }
 
     /** Called periodically while a term waits for its standby. */

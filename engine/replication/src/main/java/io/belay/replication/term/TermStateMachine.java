@@ -111,7 +111,7 @@ final class TermStateMachine
             return replicas.openLocal(nowNs);
         }
 
-        if (market.rules.awaitsOtherNodes())
+        if (market.rules.awaitsOtherNodes() || market.rules.mayBeForeign(nowNs))
         {
             return 0;
         }
