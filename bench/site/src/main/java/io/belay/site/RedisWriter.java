@@ -19,7 +19,7 @@ final class RedisWriter extends ClientThread
 {
     private static final long PAUSE_MS = 300;
     private static final int TIMEOUT_MS = 3_000;
-    /** A longer turn continues in the background, so that one gateway's delay does not count as a stall of the others. */
+    /** A longer turn continues in the background, because its delay must not count as a stall of the other gateways. */
     private static final long TURN_MS = 1_000;
 
     private final Site site;
