@@ -132,12 +132,30 @@ abstract class DevNodeCommand implements Callable<Integer>
         boolean change() throws IOException
         {
             final boolean hasQuorum = null != cluster.firstNode().group();
+            if (hasQuorum && killedNodes().isEmpty())
+            {
+                awaitRedundancy();
+            }
+
             final List<String> survivors = !killedNodes().isEmpty() ? List.of() : cluster.liveMarkets().values().stream()
                 .filter((market) -> 2 == market.w() && market.failoverAfterNs() > 0 && (hasQuorum || node.equals(market.owner())))
                 .map(NodeStatus.Market::name).toList();
             Files.write(cluster.killMarker(node), new byte[0]);
 
             return await(() -> cluster.statusOf(node).isEmpty() && cluster.liveMarkets().keySet().containsAll(survivors));
+        }
+
+        /** A kill during a swap, or while a coordinator rejoins, is a second failure, which three nodes do not survive. */
+        private void awaitRedundancy()
+        {
+            try (DevCoordinators coordinators = new DevCoordinators(cluster))
+            {
+                if (!await(() -> coordinators.allowFailover() && cluster.isHealthy()))
+                {
+                    FilesAction.warn(spec.commandLine().getErr(),
+                        "the cluster was not healthy before the kill, so markets may stop; see " + cluster.logFile());
+                }
+            }
         }
     }
 

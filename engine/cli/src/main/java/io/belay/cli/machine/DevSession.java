@@ -34,6 +34,7 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
 
     private final DevCluster cluster;
     private final DevRegistration registration;
+    private final DevCoordinators coordinators;
     private final PrintWriter file;
     private final ServiceLog log;
     private final ServiceLog out;
@@ -46,6 +47,7 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
     {
         this.cluster = cluster;
         this.registration = registration;
+        coordinators = new DevCoordinators(cluster);
         final LogSettings settings =
             ProcessLog.configure(Settings.load(List.of(cluster.file()), System.getenv(), new Properties()));
         file = new PrintWriter(Files.newBufferedWriter(cluster.logFile(), StandardOpenOption.CREATE, StandardOpenOption.APPEND));
@@ -84,8 +86,9 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
         while (!stop.isRequested())
         {
             poll();
-            if (!isAnnounced && supervisor.hasStarted() && cluster.isHealthy())
+            if (!isAnnounced && supervisor.hasStarted() && cluster.isHealthy() && coordinators.allowFailover())
             {
+                coordinators.close();
                 isAnnounced = true;
                 announce();
             }
@@ -176,6 +179,6 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(supervisor, cluster::deleteSharedMemory, log, out, err, file);
+        CloseHelper.closeAll(coordinators, supervisor, cluster::deleteSharedMemory, log, out, err, file);
     }
 }

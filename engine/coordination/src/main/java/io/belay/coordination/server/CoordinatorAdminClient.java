@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,6 +69,17 @@ public final class CoordinatorAdminClient implements AutoCloseable
         public boolean isParticipating(final GroupMembers.Member member)
         {
             return reached.contains(member.name()) && (null == leader || !state.isReportPending(member.id()));
+        }
+
+        /**
+         * Returns whether the coordinators would let these markets continue after the loss of any one machine: all coordinators
+         * take part, both replicas have reported each market, and neither holds its permit.
+         */
+        public boolean allowsFailover(final GroupMembers members, final Collection<String> markets)
+        {
+            return null != leader && members.all().stream().allMatch(this::isParticipating) &&
+                markets.stream().map(state.permits()::get)
+                    .allMatch((permit) -> null != permit && permit.replicaSet().isReportedByBoth() && !permit.isHeld());
         }
     }
 
