@@ -27,6 +27,7 @@ import io.belay.coordination.server.CoordinatorAdminClient.CoordinatorQueryResul
 import io.belay.journal.Cycle;
 import io.belay.journal.JournalFiles;
 import io.belay.node.NodeStatus;
+import io.belay.node.cli.ExitCodes;
 
 /**
  * Kills the owner and the standby in turn, each with its coordinator, and restarts the node after the swap. Then it looks for
@@ -131,7 +132,7 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
 
         client.acks().expectNewEpochs(affected);
         final long killNs = cluster.kill(victim);
-        client.await("a market has acknowledged nothing at W=2 since " + victim + " was killed", client.acks()::hasResumed);
+        awaitSwap(cluster, coordinators, client, victim);
         notes.figure(name + (isOwner ? FollowerGoals.OWNER_KILLED : FollowerGoals.STANDBY_KILLED), index / 2 + 1,
             (client.acks().resumedNs() - killNs) / 1e6, "ms",
             "kill of the " + (isOwner ? "owner" : "standby") + (victim.equals(leader) ? " and the leading coordinator" : ""));
@@ -157,18 +158,43 @@ record KillPart(String name, int markets, int kills, Duration timeout, Duration 
         }
     }
 
-    /** Waits until all coordinators take part, because the next kill would otherwise leave no majority. */
-    private static GroupMembers.Member awaitLeader(final LocalCluster cluster, final GroupMembers members)
+    private static void awaitSwap(
+        final LocalCluster cluster, final GroupMembers members, final SteadyClient client, final String victim)
+        throws RunException, InterruptedException
+    {
+        try
+        {
+            client.await("a market has acknowledged nothing at W=2 since " + victim + " was killed", client.acks()::hasResumed);
+        }
+        catch (final RunException ex)
+        {
+            try (CoordinatorAdminClient admin = new CoordinatorAdminClient(members, cluster.directories().aeron().toString()))
+            {
+                final CoordinatorQueryResult result = admin.query(QUERY_TIMEOUT_NS);
+                final int victimId = Trio.NODES.indexOf(victim) + 1;
+                if (null != result.leader() &&
+                    result.state().permits().values().stream().anyMatch((each) -> each.isHeld() && victimId == each.nodeId()))
+                {
+                    throw new RunException(ExitCodes.NOT_DURABLE, victim + " was killed while it held a degraded-mode permit, " +
+                        "because this machine is so busy that the other replica seemed to have failed: " + ex.getMessage());
+                }
+            }
+            throw ex;
+        }
+    }
+
+    /** Waits until the coordinators would grant the permits after the next kill. */
+    private GroupMembers.Member awaitLeader(final LocalCluster cluster, final GroupMembers members)
         throws RunException, InterruptedException
     {
         final CoordinatorQueryResult[] last = new CoordinatorQueryResult[1];
         try (CoordinatorAdminClient client = new CoordinatorAdminClient(members, cluster.directories().aeron().toString()))
         {
-            cluster.await("a coordinator has not joined", QUERY_INTERVAL_MS, Trio.TIMEOUT_NS, () ->
+            cluster.await("the coordinators are not ready for a failover", QUERY_INTERVAL_MS, Trio.TIMEOUT_NS, () ->
             {
                 last[0] = client.query(QUERY_TIMEOUT_NS);
 
-                return null != last[0].leader() && members.all().stream().allMatch(last[0]::isParticipating);
+                return last[0].allowsFailover(members, IntStream.range(0, markets).mapToObj(BelaySystem::marketName).toList());
             });
         }
 
