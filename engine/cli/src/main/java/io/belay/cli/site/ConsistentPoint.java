@@ -102,10 +102,8 @@ final class ConsistentPoint
         stores.values().forEach((markets) -> markets.forEach(others::remove));
         if (others.size() > SEARCHED_MARKETS_MAX)
         {
-            if (stores.isEmpty())
-            {
-                warnings.add("there are too many markets to search them for a sharded store. " + NAME_THE_STORE);
-            }
+            warnings.add("there are too many markets to search them for a sharded store that the configuration omits. " +
+                NAME_THE_STORE);
 
             return;
         }
