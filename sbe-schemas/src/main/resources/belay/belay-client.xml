@@ -48,6 +48,7 @@
       <validValue name="OUT_OF_TURN">17</validValue>
       <validValue name="SEQUENCE_USED">18</validValue>
       <validValue name="FORBIDDEN">19</validValue>
+      <validValue name="MARKET_CLOSED">20</validValue>
     </enum>
     <enum name="BooleanType" encodingType="uint8">
       <validValue name="F">0</validValue>

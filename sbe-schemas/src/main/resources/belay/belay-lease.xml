@@ -15,6 +15,10 @@
       <type name="blockLength" primitiveType="uint16"/>
       <type name="numInGroup" primitiveType="uint16" minValue="0" maxValue="65534"/>
     </composite>
+    <composite name="bytesEncoding">
+      <type name="length" primitiveType="uint32" maxValue="8192"/>
+      <type name="varData" primitiveType="uint8" length="0"/>
+    </composite>
   </types>
   <!-- 0xA0D0 -->
   <sbe:message name="ReadLeaseRequest" id="41168" description="Owner to replicas: asks them to accept no other owner for 250 ms">
@@ -51,5 +55,37 @@
       <field name="previousEpoch" id="22" type="uint64" description="The epoch before it in that history; 0: none"/>
       <field name="firstTxid" id="23" type="uint64"/>
     </group>
+  </sbe:message>
+  <!-- 0xA0D4 -->
+  <sbe:message name="MarketListUpdate" id="41172" description="Node to node: the state of the sender's market list, and some of its changes">
+    <field name="instance" id="1" type="uint64" description="The sender's process, which numbers its changes from 0"/>
+    <field name="journalId" id="2" type="uint64"/>
+    <field name="digest" id="3" type="uint64" description="Of the sender's list after changeCount changes"/>
+    <field name="peerInstance" id="4" type="uint64" description="The receiver's process that receivedCount and appliedCount refer to; 0: none"/>
+    <field name="changeCount" id="5" type="int32" description="Changes that the sender has fsynced and applied"/>
+    <field name="receivedCount" id="6" type="int32" description="The receiver's changes that need not be sent again"/>
+    <field name="appliedCount" id="7" type="int32" description="The receiver's changes that the sender has fsynced and applied"/>
+    <field name="firstChange" id="8" type="int32" description="The number of the first change in records"/>
+    <field name="freeCount" id="9" type="int32" description="Further markets that the sender has space for"/>
+    <field name="fromNodeId" id="10" type="uint16"/>
+    <field name="toNodeId" id="11" type="uint16"/>
+    <data name="records" id="20" type="bytesEncoding" description="Records as in the file market-list"/>
+  </sbe:message>
+  <!-- 0xA0D5 -->
+  <sbe:message name="MarketUseRequest" id="41173" description="Node to node, before a deletion: asks whether closed markets are still needed">
+    <field name="correlationId" id="1" type="uint64"/>
+    <field name="fromNodeId" id="2" type="uint16"/>
+    <field name="toNodeId" id="3" type="uint16"/>
+    <group name="markets" id="20" dimensionType="groupSizeEncoding">
+      <field name="marketId" id="21" type="uint64"/>
+      <field name="lastTxid" id="22" type="uint64"/>
+    </group>
+  </sbe:message>
+  <!-- 0xA0D6 -->
+  <sbe:message name="MarketUseResponse" id="41174" description="Response to a MarketUseRequest">
+    <field name="correlationId" id="1" type="uint64"/>
+    <field name="fromNodeId" id="2" type="uint16"/>
+    <field name="toNodeId" id="3" type="uint16"/>
+    <data name="reason" id="20" type="bytesEncoding" description="Why a market is still needed, in UTF-8; empty: none is"/>
   </sbe:message>
 </sbe:messageSchema>

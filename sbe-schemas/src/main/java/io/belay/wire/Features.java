@@ -39,6 +39,10 @@ public final class Features
 
     /** ForcedEpochNotice, between nodes. */
     public static final long FORCED_EPOCH_NOTICE = 1L << 11;
+    /** MarketListUpdate, MarketUseRequest and MarketUseResponse, between nodes. */
+    public static final long MARKET_LIST = 1L << 12;
+    /** The refusal code MARKET_CLOSED, between client and node. */
+    public static final long MARKET_CLOSED = 1L << 13;
 
     /** An owner's probe: the {@code txid} of a Heartbeat's element for market 0. Released replicas ignore it. */
     public static final long PROBE_TXID = 1;
