@@ -32,7 +32,7 @@ final class FollowerKeys
         final String owner,
         final String standby)
     {
-        final String key = NodeConfig.key(settings, market, NodeConfig.FOLLOWERS);
+        final String key = MarketKeys.key(settings, market, NodeConfig.FOLLOWERS);
         final String value = settings.text(key, "");
         final List<String> members = new ArrayList<>(List.of(owner, standby));
         for (final String entry : value.isEmpty() || NONE.equals(value) ? new String[0] : value.split(",", 0))
@@ -60,7 +60,7 @@ final class FollowerKeys
 
     static int wMin(final Settings settings, final String market, final boolean hasFollowers)
     {
-        final String key = NodeConfig.key(settings, market, NodeConfig.W_MIN);
+        final String key = MarketKeys.key(settings, market, NodeConfig.W_MIN);
         final int wMin = settings.count(key, "1", 1, 2);
         if (2 == wMin && !hasFollowers)
         {
@@ -154,24 +154,23 @@ final class FollowerKeys
             node.id() != owner.id() && node.id() != market.standbyNodeId() && node.site().equals(owner.site()));
         if (hasLocalFollower && !market.degrades())
         {
-            settings.warn(NodeConfig.key(settings, market.name(), NodeConfig.FOLLOWERS), "cannot replace a dead standby of " +
+            settings.warn(MarketKeys.key(settings, market.name(), NodeConfig.FOLLOWERS), "cannot replace a dead standby of " +
                 "market '" + market.name() + "', which then stops: add coordinators, and set belay.market.standby.lost=ARBITER");
         }
         else if (!hasLocalFollower && market.hasFollowers() && market.wMin() > 1)
         {
-            settings.warn(NodeConfig.key(settings, market.name(), NodeConfig.W_MIN), "stops market '" + market.name() +
+            settings.warn(MarketKeys.key(settings, market.name(), NodeConfig.W_MIN), "stops market '" + market.name() +
                 "' whenever its owner or its standby is down, because it has no follower at the site of its owner " +
                 owner.name() + ": add one there, correct belay.node.NAME.site, or set w.min=1");
         }
     }
 
-    /** A market with its own {@code w=1} is exempt from the settings for all markets. */
+    /** A market or prefix with its own {@code w=1} is exempt from the settings of wider scopes. */
     static void checkWithoutStandby(final Settings settings, final String market)
     {
-        settings.text(NodeConfig.key(settings, market, NodeConfig.FOLLOWERS), "");
-        final String key = NodeConfig.key(settings, market, NodeConfig.W_MIN);
-        final boolean isExempt = settings.isSet(NodeConfig.marketKey(market, "w")) &&
-            !settings.isSet(NodeConfig.marketKey(market, NodeConfig.W_MIN));
+        settings.text(MarketKeys.key(settings, market, NodeConfig.FOLLOWERS), "");
+        final String key = MarketKeys.key(settings, market, NodeConfig.W_MIN);
+        final boolean isExempt = MarketKeys.isNarrower(settings, market, "w", NodeConfig.W_MIN);
         if (2 == settings.count(key, "1", 1, 2) && !isExempt)
         {
             throw settings.wrong(key, "2", "cannot be met, because market '" + market + "' has W=1: set w=2, or w.min=1");

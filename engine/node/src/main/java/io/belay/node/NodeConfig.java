@@ -44,7 +44,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+
+import static io.belay.node.MarketKeys.key;
+import static io.belay.node.MarketKeys.ownKey;
 
 /**
  * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does
@@ -62,8 +66,9 @@ import java.util.stream.Collectors;
  *
  * @param self                this node ({@code belay.node}; required).
  * @param nodes               all nodes of the cluster, by name ({@code belay.node.NAME.*}).
- * @param markets             all markets, as configured ({@code belay.markets}; required). Once a market has an established
- *                            epoch, the placement recorded in the journal takes precedence.
+ * @param markets             the configured markets ({@code belay.markets}; required without {@code belay.markets.dynamic}),
+ *                            even if deleted, and without the created ones. Once a market has an established epoch, the
+ *                            placement recorded in the journal takes precedence.
  * @param directory           the directory of the journal and the mark file ({@code belay.dir}; required).
  * @param aeron               the {@code aeron.*} settings, including {@code aeron.dir}, which are passed to Aeron; and
  *                            {@code belay.driver.offload} if it is false.
@@ -119,8 +124,8 @@ import java.util.stream.Collectors;
  *                            ({@code belay.kv.NAME.lease.reads}; default true).
  * @param scrubIntervalMs     the time between the starts of two passes that verify all sealed files and snapshots
  *                            ({@code belay.journal.scrub.interval}; default 7 days).
- * @param plainStreams        the markets that have no snapshots ({@code belay.market.NAME.snapshots=NONE}; none by default).
- * @param defaultStreams      those of them that are declared only by {@code belay.market.snapshots=NONE}.
+ * @param plainStreams        the configured markets that have no snapshots ({@code belay.market.NAME.snapshots=NONE}).
+ * @param defaultStreams      those of them that are declared only by a prefix, or by {@code belay.market.snapshots=NONE}.
  * @param coldKeepMs          the age at which their backups expire; 0 for never ({@code belay.files.cold.keep}; default 0).
  * @param poolFiles           the maximum number of zero-filled journal files that are kept for bursts; 0 also turns off the reuse
  *                            of retired files ({@code belay.journal.pool.files}; default 8).
@@ -129,6 +134,7 @@ import java.util.stream.Collectors;
  * @param stateMachines       the output market, or an empty string, of each declared state machine
  *                            ({@code belay.state.machines}).
  * @param firstShards         for each market of a store that has several, the first one ({@code belay.kv.NAME.markets}).
+ * @param marketSettings      the settings of any market, including those that are created while the node runs.
  */
 @PublicApi
 public record NodeConfig(
@@ -175,7 +181,8 @@ public record NodeConfig(
     Set<String> services,
     boolean requiresServices,
     Map<String, String> stateMachines,
-    Map<String, String> firstShards)
+    Map<String, String> firstShards,
+    MarketSettings marketSettings)
 {
     /** The value of the standby setting for a market that has no standby. */
     private static final String NO_STANDBY = "none";
@@ -330,7 +337,8 @@ public record NodeConfig(
             idle, scheduling, gatherNs, frameLengthMax, clientWindow, marketWindow, heartbeatIntervalNs, replicaTimeoutNs,
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
-            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of(), Map.of());
+            TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of(), Map.of(),
+            new MarketSettings(markets));
     }
 
     /**
@@ -372,6 +380,7 @@ public record NodeConfig(
         }
 
         final List<MarketDefinition> markets = markets(settings, nodes);
+        final MarketSettings marketSettings = new MarketSettings(settings, markets, (from, scope) -> scope(from, nodes, scope));
         final ColdConfig cold = new FilesKeys(settings).cold();
         final NodeConfig config = new NodeConfig(
             self,
@@ -390,7 +399,7 @@ public record NodeConfig(
             frameLengthMax,
             powerOfTwo(settings, "belay.client.window", "1024", 1, 1 << 16),
             powerOfTwo(settings, "belay.market.window", "8192", 16, 1 << 20),
-            settings.durationNs("belay.heartbeat.interval", "100ms", MS, HOUR_NS),
+            heartbeatIntervalNs(settings),
             settings.durationNs("belay.replica.timeout", "1s", 10 * MS, HOUR_NS),
             settings.durationNs("belay.disk.timeout", "2s", 100 * MS, HOUR_NS),
             settings.durationNs("belay.retry.interval", "1s", MS, HOUR_NS),
@@ -411,15 +420,15 @@ public record NodeConfig(
             !settings.text(FilesKeys.COLD, "").isEmpty(),
             new KvKeys(settings).leaseReads(),
             settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS,
-            cold.plainStreams(),
-            cold.plainStreams().stream().filter((market) -> !settings.isSet(marketKey(market, "snapshots")))
-                .collect(Collectors.toUnmodifiableSet()),
+            namesOf(markets, marketSettings::isPlainStream),
+            namesOf(markets, marketSettings::isInheritedStream),
             cold.keepMs(),
             settings.count("belay.journal.pool.files", Integer.toString(POOL_FILES_DEFAULT), 0, JournalPool.FILES_MAX),
             servicesOf(settings, name),
             settings.flag(MachineService.REQUIRED_KEY, false),
             MachineKeys.read(settings, markets),
-            new KvKeys(settings).firstShards());
+            new KvKeys(settings).firstShards(),
+            marketSettings);
         config.check(settings);
         config.scheduling.check(settings, config.threading);
         RedisKeys.check(settings);
@@ -430,6 +439,16 @@ public record NodeConfig(
         settings.refuseUnknown();
 
         return config;
+    }
+
+    private static Set<String> namesOf(final List<MarketDefinition> markets, final Predicate<String> filter)
+    {
+        return markets.stream().map(MarketDefinition::name).filter(filter).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static long heartbeatIntervalNs(final Settings settings)
+    {
+        return settings.durationNs("belay.heartbeat.interval", "100ms", MS, HOUR_NS);
     }
 
     /**
@@ -547,7 +566,7 @@ public record NodeConfig(
                 "is less than two heartbeat intervals of " + SystemUtil.formatDuration(heartbeatIntervalNs));
         }
 
-        markets.forEach((market) -> checkFailover(settings, market));
+        markets.forEach((market) -> checkFailover(settings, market, heartbeatIntervalNs, group));
         if (null != group)
         {
             nodes.values().forEach((node) ->
@@ -569,7 +588,8 @@ public record NodeConfig(
     }
 
     /** Validates the failover settings. The timeout must allow for a missed heartbeat. */
-    private void checkFailover(final Settings settings, final MarketDefinition market)
+    private static void checkFailover(
+        final Settings settings, final MarketDefinition market, final long heartbeatIntervalNs, final GroupMembers group)
     {
         final String key = key(settings, market.name(), FAILOVER_AFTER);
         final String after = SystemUtil.formatDuration(market.failoverAfterNs());
@@ -621,12 +641,24 @@ public record NodeConfig(
      */
     public void checkDefaultStreams()
     {
-        for (final String market : defaultStreams)
+        checkDefaultStreams(defaultStreams);
+    }
+
+    /**
+     * Checks as {@link #checkDefaultStreams()} does, for markets that may have been created by a command.
+     *
+     * @param names the names of the markets.
+     * @throws ConfigException if one of them inherits {@code snapshots=NONE}, and may have an application's snapshot.
+     */
+    public void checkDefaultStreams(final Collection<String> names)
+    {
+        for (final String market : names)
         {
-            if (mayHaveSnapshot(market))
+            if (marketSettings.isInheritedStream(market) && mayHaveSnapshot(market))
             {
-                throw new ConfigException("belay.market.snapshots=NONE would discard the snapshots of market '" + market +
-                    "': set " + marketKey(market, "snapshots") + " to APPLICATION to keep them, or to NONE to discard them");
+                throw new ConfigException(
+                    marketSettings.streamKeyOf(market) + "=NONE would discard the snapshots of market '" + market +
+                    "': set " + ownKey(market, "snapshots") + " to APPLICATION to keep them, or to NONE to discard them");
             }
         }
     }
@@ -790,10 +822,9 @@ public record NodeConfig(
     {
         final MarketNames names = new MarketNames();
         final List<MarketDefinition> markets = new ArrayList<>();
-        // Allows a trailing comma, which is common in a list with one name per line.
-        for (final String entry : settings.text("belay.markets", null).replaceFirst(",$", "").split(",", -1))
+        final String text = settings.text(MarketKeys.MARKETS, settings.has(MarketSettings.DYNAMIC_KEY) ? "" : null);
+        for (final String name : MarketKeys.names(settings, MarketKeys.MARKETS))
         {
-            final String name = entry.strip();
             final long id;
             try
             {
@@ -801,26 +832,23 @@ public record NodeConfig(
             }
             catch (final IllegalArgumentException ex)
             {
-                throw settings.wrong(
-                    "belay.markets", settings.text("belay.markets", null), "is invalid: " + ex.getMessage());
+                throw settings.wrong(MarketKeys.MARKETS, text, "is invalid: " + ex.getMessage());
             }
 
             markets.add(market(settings, nodes, name, id));
         }
 
-        for (final String key : MARKET_KEYS)
-        {
-            for (final String name : settings.between("belay.market.", "." + key))
-            {
-                if (markets.stream().noneMatch((market) -> market.name().equals(name)))
-                {
-                    throw new ConfigException("'belay.market." + name + "." + key + "' is set, but '" + name +
-                        "' is not in belay.markets");
-                }
-            }
-        }
-
         return List.copyOf(markets);
+    }
+
+    /** Validates a prefix, or a name that is not configured, in the same way as a market. */
+    private static MarketDefinition scope(final Settings settings, final Map<String, NodeAddress> nodes, final String scope)
+    {
+        final long id = MarketId.isName(scope) ? MarketId.of(scope) : MarketId.NONE;
+        final MarketDefinition market = market(settings, nodes, scope, id);
+        checkFailover(settings, market, heartbeatIntervalNs(settings), CoordinatorConfig.membersIn(settings));
+
+        return market;
     }
 
     private static MarketDefinition market(
@@ -835,8 +863,7 @@ public record NodeConfig(
         requireNode(settings, nodes, ownerKey, owner);
         if (1 == w)
         {
-            final boolean isStandbyInherited = settings.isSet(marketKey(name, "w")) &&
-                !settings.isSet(marketKey(name, "standby"));
+            final boolean isStandbyInherited = MarketKeys.isNarrower(settings, name, "w", "standby");
             if (!standby.isEmpty() && !isStandbyInherited)
             {
                 throw settings.wrong(standbyKey, standby,
@@ -845,9 +872,9 @@ public record NodeConfig(
 
             for (final String suffix : List.of(STANDBY_LOST, DEGRADE_AFTER, FAILOVER_AFTER, REPLACE_AFTER, FOLLOWERS))
             {
-                if (settings.isSet(marketKey(name, suffix)))
+                if (settings.isSet(ownKey(name, suffix)))
                 {
-                    settings.warn(marketKey(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
+                    settings.warn(ownKey(name, suffix), "has no effect: market '" + name + "' has W=1 and no standby");
                 }
             }
 
@@ -893,7 +920,7 @@ public record NodeConfig(
         final String lostKey = key(settings, name, STANDBY_LOST);
         final StandbyLost lost = standbyLost(settings, name);
         final boolean isStopExplicit = settings.isSet(lostKey) &&
-            (lostKey.equals(marketKey(name, STANDBY_LOST)) || !afterKey.equals(marketKey(name, DEGRADE_AFTER)));
+            !MarketKeys.isNarrower(settings, name, DEGRADE_AFTER, STANDBY_LOST);
         if (StandbyLost.STOP == lost && settings.isSet(afterKey) && !isStopExplicit)
         {
             throw settings.wrong(afterKey, SystemUtil.formatDuration(afterNs), "is set, but market '" + name +
@@ -910,20 +937,5 @@ public record NodeConfig(
         {
             throw settings.wrong(key, name, "is not one of the configured nodes: " + String.join(", ", nodes.keySet()));
         }
-    }
-
-    static String marketKey(final String market, final String suffix)
-    {
-        return "belay.market." + market + "." + suffix;
-    }
-
-    /** Returns the market-specific key if it is set, and otherwise the key that applies to all markets. */
-    static String key(final Settings settings, final String market, final String suffix)
-    {
-        final String marketKey = marketKey(market, suffix);
-        final String all = "belay.market." + suffix;
-        settings.has(all);
-
-        return settings.isSet(marketKey) ? marketKey : all;
     }
 }

@@ -62,6 +62,7 @@ public final class Settings
     private final Map<String, SettingForm> forms = new TreeMap<>();
     /** The canonical form of each value that was read, so that equivalent spellings compare as equal. */
     private final Map<String, String> canonicalValues = new TreeMap<>();
+    private final Set<String> wildcardKeys = new TreeSet<>();
 
     /**
      * Loads settings from property files, environment variables and system properties, in increasing order of precedence. The
@@ -153,11 +154,28 @@ public final class Settings
      */
     public Settings with(final String key, final String value, final String origin)
     {
+        final Settings settings = copy();
+        settings.known.clear();
+        settings.add(key, value, origin);
+
+        return settings;
+    }
+
+    /** Returns the keys that are set and contain {@code *}, without marking them as known. */
+    Set<String> wildcardKeys()
+    {
+        return wildcardKeys;
+    }
+
+    /** Returns a copy that can be read without changing the warnings and the listing of this instance. */
+    Settings copy()
+    {
         final Settings settings = new Settings();
         settings.values.putAll(values);
         settings.aeron.putAll(aeron);
         settings.warningMessages.addAll(warningMessages);
-        settings.add(key, value, origin);
+        settings.wildcardKeys.addAll(wildcardKeys);
+        settings.known.addAll(known);
 
         return settings;
     }
@@ -204,6 +222,10 @@ public final class Settings
     {
         final String canonical = LinkConfig.canonicalValue(key, InputText.of(value));
         (key.startsWith(AERON_PREFIX) ? aeron : values).put(key, new DriverSetting(key, canonical, origin));
+        if (key.contains("*"))
+        {
+            wildcardKeys.add(key);
+        }
     }
 
     /** Maps {@code BELAY_DIR} to {@code belay.dir}, and {@code BELAY_AERON_DIR} to {@code aeron.dir}. */
@@ -617,7 +639,8 @@ public final class Settings
     }
 
     /**
-     * Checks that a setting names one of the configured markets. Does nothing if {@code belay.markets} is not set.
+     * Checks that a setting names one of the configured markets. Does nothing if neither {@code belay.markets} nor
+     * {@code belay.markets.dynamic} is set.
      *
      * @param key    the key, for the error message.
      * @param market the value of that key.
@@ -625,7 +648,8 @@ public final class Settings
      */
     public void requireMarket(final String key, final String market)
     {
-        if (has("belay.markets") && !List.of(text("belay.markets", null).strip().split("\\s*,\\s*", -1)).contains(market))
+        if ((has(MarketKeys.MARKETS) || has(MarketSettings.DYNAMIC_KEY)) &&
+            !MarketKeys.names(this, MarketKeys.MARKETS).contains(market))
         {
             throw wrong(key, market, "is not in belay.markets: check its spelling, or add it there on all nodes");
         }
