@@ -1,15 +1,5 @@
 package io.belay.client;
 
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
-
 import io.belay.driver.BelayDriver;
 import io.belay.driver.DriverRefusedException;
 import io.belay.driver.LinkConfig;
@@ -37,6 +27,15 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * A connection to Belay, through which an application appends to markets and learns when each append is durable.
@@ -158,7 +157,6 @@ public final class BelayClient implements AutoCloseable
     private final Operator operator;
     private final String nodeName;
     private final CallGuard guard;
-    private final Map<Long, Market> markets = new HashMap<>();
 
     private BelayClient(final ClientCore clientCore, final String nodeName, final BelayDriver driver)
     {
@@ -366,7 +364,7 @@ public final class BelayClient implements AutoCloseable
     /**
      * Opens a market for appending. Blocks until the market's owner is found, for up to the
      * {@linkplain Context#connectTimeoutNs connect timeout}, and delivers outcomes meanwhile. Returns immediately if the market
-     * is already open and its owner is connected. The market must exist in the nodes' configuration ({@code belay.markets}).
+     * is already open and its owner is connected. The market must be in {@code belay.markets}, or have been created.
      *
      * @param name the market's name: 1 to 64 letters, digits or {@code ._/-}, starting with a letter or digit.
      * @return the market. Repeated calls with the same name return the same object, which stays valid across changes of owner.
@@ -393,7 +391,7 @@ public final class BelayClient implements AutoCloseable
     private Market openMarket(final String name)
     {
         final long id = MarketId.of(name);
-        final Market known = markets.get(id);
+        final Market known = clientCore.ownerLocator().opened(id);
         if (null != known && !known.name().equals(name))
         {
             throw new BelayException(BelayException.Code.REFUSED, "markets '" + name + "' and '" + known.name() +
@@ -402,7 +400,6 @@ public final class BelayClient implements AutoCloseable
 
         final Market market = null == known ? new Market(clientCore, name, id) : known;
         clientCore.blocking().openMarket(market);
-        markets.put(id, market);
 
         return market;
     }

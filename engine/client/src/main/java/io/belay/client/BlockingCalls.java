@@ -118,8 +118,11 @@ final class BlockingCalls
                     ((!asked.isOpen() || clock.nanoTime() - startNs >= QUERY_ALL_AFTER_NS) &&
                     findOwner(market, !asked.isOpen())));
             final PendingResponse pendingResponse = asked.pendingResponse();
-            if (null == location.session() && RefusalCode.NOT_OWNER == pendingResponse.code() &&
-                (clientCore.sessions().isReachable(pendingResponse.ownerName()) || findUnreportedOwner(market, startNs)))
+            // A node that is not a replica of a new market may not have learned of it yet.
+            if (null == location.session() &&
+                (RefusalCode.NOT_OWNER == pendingResponse.code() || RefusalCode.UNKNOWN_MARKET == pendingResponse.code()) &&
+                ((RefusalCode.NOT_OWNER == pendingResponse.code() &&
+                clientCore.sessions().isReachable(pendingResponse.ownerName())) || findUnreportedOwner(market, startNs)))
             {
                 await(context.connectTimeoutNs - (clock.nanoTime() - startNs), null, () -> findOwner(market, true));
             }
@@ -152,6 +155,11 @@ final class BlockingCalls
     private boolean findOwner(final Market market, final boolean shouldThrowOnError)
     {
         final OwnerLocation location = market.ownerLocation();
+        if (null == clientCore.ownerLocator().market(market.id()))
+        {
+            location.throwIfError(); // The search has shown that the market does not exist.
+        }
+
         if (null == location.session() && !location.isSearching())
         {
             clientCore.ownerLocator().onOwnerLost(market, clock.nanoTime());

@@ -517,7 +517,7 @@ final class ClientCore implements Session.Listener
         final Market market = ownerLocator.market(marketId);
         if (null == market)
         {
-            return false;
+            return RefusalCode.UNKNOWN_MARKET == code || null != ownerLocator.opened(marketId); // It has just been forgotten.
         }
 
         final long nowNs = clock.nanoTime();
@@ -585,6 +585,10 @@ final class ClientCore implements Session.Listener
         {
             ownerLocator.onOwnerLost(market, nowNs);
         }
+        else if (RefusalCode.UNKNOWN_MARKET == code)
+        {
+            ownerLocator.forget(market);
+        }
         else if (RefusalCode.NO_QUORUM == code || RefusalCode.JOURNAL_UNAVAILABLE == code || RefusalCode.CLOCK_CEILING == code)
         {
             ownerLocator.onStall(market, nowNs);
@@ -643,6 +647,7 @@ final class ClientCore implements Session.Listener
         final Session session = market.ownerLocation().session();
         if (null == session)
         {
+            ownerLocator.resumeIfForgotten(market, clock);
             market.ownerLocation().throwIfError();
         }
 

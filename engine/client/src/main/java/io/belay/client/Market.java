@@ -47,6 +47,7 @@ public final class Market
     private final CallGuard guard;
     private final String name;
     private final long id;
+    private final Long weakKey;
     private final OwnerLocation ownerLocation = new OwnerLocation();
     private final ResendGate resendGate = new ResendGate();
     private long incarnation;
@@ -57,7 +58,14 @@ public final class Market
         this.clientCore = clientCore;
         this.name = name;
         this.id = id;
+        weakKey = id;
         guard = clientCore.guard();
+    }
+
+    /** Returns the id as an object that lives as long as this one. */
+    Long weakKey()
+    {
+        return weakKey;
     }
 
     OwnerLocation ownerLocation()

@@ -15,6 +15,8 @@ final class OwnerLocation
 
     /** The nodes that have responded that they do not own the market, since it last had an owner or was opened. */
     private final Set<String> nonOwners = new HashSet<>();
+    /** Those of them that do not know the market at all. */
+    private final Set<String> unawareNodes = new HashSet<>();
     private Session session;
     private long epoch;
     private String ownerName = "";
@@ -123,7 +125,7 @@ final class OwnerLocation
             ownerName = owner.nodeName();
             isSearching = false;
             errorCode = null;
-            nonOwners.clear();
+            clearResponses();
         }
 
         return isOwnerChange;
@@ -143,9 +145,39 @@ final class OwnerLocation
         return true;
     }
 
-    void onOwnershipDenied(final String nodeName)
+    void onOwnershipDenied(final String nodeName, final boolean isMarketUnknown)
     {
         nonOwners.add(nodeName);
+        if (isMarketUnknown)
+        {
+            unawareNodes.add(nodeName);
+        }
+        else
+        {
+            unawareNodes.remove(nodeName);
+        }
+    }
+
+    /** Returns whether some nodes have responded, and none of them knows the market. */
+    boolean isUnknownToAll()
+    {
+        return !unawareNodes.isEmpty() && unawareNodes.size() == nonOwners.size();
+    }
+
+    /** Ends the search for a market that does not exist. */
+    void onUnknown(final String why)
+    {
+        isSearching = false;
+        session = null;
+        ownerName = "";
+        clearResponses();
+        setError(BelayException.Code.UNKNOWN_MARKET, why);
+    }
+
+    private void clearResponses()
+    {
+        nonOwners.clear();
+        unawareNodes.clear();
     }
 
     boolean hasDeniedOwnership(final String nodeName)
@@ -185,7 +217,12 @@ final class OwnerLocation
     void resetError(final long nowNs)
     {
         errorCode = isFenced ? errorCode : null;
-        nonOwners.clear();
+        restartTimeout(nowNs);
+    }
+
+    void restartTimeout(final long nowNs)
+    {
+        clearResponses();
         lostNs = nowNs;
     }
 

@@ -1,13 +1,17 @@
 package io.belay.client;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-
 import io.belay.wire.internal.MarketCounts;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
+import org.agrona.concurrent.NanoClock;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Tracks which node owns each market of a client. While an owner is unknown or unresponsive, this class repeatedly queries all
@@ -33,6 +37,8 @@ final class OwnerLocator
     private final long deadAfterNs;
     private final Sessions sessions;
     private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
+    /** The markets that seem deleted, for as long as the application refers to them. */
+    private final Map<Long, WeakReference<Market>> forgotten = new WeakHashMap<>();
     private final List<Market> searchedMarkets = new ArrayList<>();
     private final LongHashSet searchedIds = new LongHashSet();
     private final Predicate<Session> isOwner = this::isOwner;
@@ -75,6 +81,35 @@ final class OwnerLocator
     Market market(final long id)
     {
         return markets.get(id);
+    }
+
+    /** Like {@link #market}, but also finds a forgotten market, so that there is never a second object for it. */
+    Market opened(final long id)
+    {
+        final Market market = markets.get(id);
+        final WeakReference<Market> reference = null == market ? forgotten.get(id) : null;
+
+        return null == reference ? market : reference.get();
+    }
+
+    /** Stops tracking a market that has been deleted. */
+    void forget(final Market market)
+    {
+        market.ownerLocation().onUnknown("the nodes have no market '" + market.name() + "': it has been deleted, or was never " +
+            "created; check 'belay market list'");
+        markets.remove(market.id());
+        forgotten.put(market.weakKey(), new WeakReference<>(market));
+    }
+
+    /** Searches again for a forgotten market that the application uses. A node with a new disk learns of markets late. */
+    void resumeIfForgotten(final Market market, final NanoClock clock)
+    {
+        if (!markets.containsKey(market.id()))
+        {
+            add(market);
+            market.ownerLocation().restartTimeout(clock.nanoTime());
+            startSearch(market, clock.nanoTime());
+        }
     }
 
     int marketCount()
@@ -348,6 +383,14 @@ final class OwnerLocator
             return;
         }
 
+        if (location.isUnknownToAll() && (nowNs - location.lostNs() >= timeoutNs ||
+            ((owner.isEmpty() || location.hasDeniedOwnership(owner)) &&
+            sessions.allReachableMatch(location::hasDeniedOwnership))))
+        {
+            forget(market);
+            return;
+        }
+
         // An owner that was reachable before may restart, so wait for it instead of reporting it as out of reach.
         if (!owner.isEmpty() && !sessions.wasReachable(owner) && !sessions.isReachable(owner) &&
             !mayFindOtherOwner(location, nowNs))
@@ -414,7 +457,7 @@ final class OwnerLocator
         }
 
         session.pacer().onResponse(false);
-        location.onOwnershipDenied(session.nodeName());
+        location.onOwnershipDenied(session.nodeName(), RefusalCode.UNKNOWN_MARKET == code);
         if (RefusalCode.CLIENT_REPLACED == code)
         {
             location.fence(BelayException.Code.REPLACED, replacedMessage(market.name()));
@@ -422,6 +465,10 @@ final class OwnerLocator
         else if (RefusalCode.FORBIDDEN == code && (null == location.session() || location.isAt(session)))
         {
             location.fence(BelayException.Code.REFUSED, forbiddenMessage(session.nodeName(), market.name()));
+        }
+        else if (RefusalCode.UNKNOWN_MARKET == code && location.isAt(session))
+        {
+            forget(market);
         }
         else if (RefusalCode.NOT_OWNER == code)
         {

@@ -14,7 +14,7 @@ public enum RefusalCode
 {
     /** No refusal occurred. */
     NONE(0),
-    /** The node has no market with that name or id. */
+    /** The node has no market with that name or id, or the market has been deleted. */
     UNKNOWN_MARKET(1),
     /** The node does not own the market. Transient: the client looks for the new owner while it is polled. */
     NOT_OWNER(2),
@@ -71,10 +71,12 @@ public enum RefusalCode
     SEQUENCE_USED(18),
     /** The client's secret is limited to other markets. */
     FORBIDDEN(19),
+    /** The market has been closed, and will never accept an append again. */
+    MARKET_CLOSED(20),
     /** A newer node sent a code that this version of the client does not know. */
     UNRECOGNIZED(-1);
 
-    private static final RefusalCode[] BY_WIRE_VALUE = new RefusalCode[20];
+    private static final RefusalCode[] BY_WIRE_VALUE = new RefusalCode[21];
 
     private final int wireValue;
 

@@ -51,6 +51,7 @@ final class Session implements ResponseAdapter.Listener
     private boolean isInOrder;
     private boolean isEarlyAckRequestPending;
     private long wantedFeatures;
+    private long nodeFeatures;
     /** The features that both sides support, but that have not been announced to the node yet. */
     private long pendingFeatures;
     private boolean hasProbed;
@@ -127,7 +128,7 @@ final class Session implements ResponseAdapter.Listener
         {
             isInOrder = context.resendBufferLength > 0;
             isEarlyAckRequestPending = null != context.heldHandler;
-            wantedFeatures = context.isBatching ? Features.APPEND_BATCH : 0;
+            wantedFeatures = Features.MARKET_CLOSED | (context.isBatching ? Features.APPEND_BATCH : 0);
             final long correlationId = pendingResponse.beginRequest();
             openingNs = clock.nanoTime();
             openingId = trySend(() -> isRemote() ?
@@ -183,10 +184,10 @@ final class Session implements ResponseAdapter.Listener
     /** Records an append that was sent while the given number of others were in flight. */
     void onAppended(final int inFlightCount)
     {
-        if (!hasProbed && inFlightCount >= PIPELINED_IN_FLIGHT_MIN)
+        if (inFlightCount >= PIPELINED_IN_FLIGHT_MIN && Features.MARKET_CLOSED == wantedFeatures)
         {
             wantedFeatures |= Features.OUTCOME_RANGE;
-            probeFeatures();
+            pendingFeatures = nodeFeatures & wantedFeatures;
         }
     }
 
@@ -209,7 +210,8 @@ final class Session implements ResponseAdapter.Listener
             return false;
         }
 
-        pendingFeatures = decoder.features() & wantedFeatures;
+        nodeFeatures = decoder.features();
+        pendingFeatures = nodeFeatures & wantedFeatures;
 
         return true;
     }
@@ -481,6 +483,11 @@ final class Session implements ResponseAdapter.Listener
             return true; // A node of an earlier version treats the probe as an unknown market, and supports no features.
         }
 
+        if (RefusalCode.UNKNOWN_MARKET == code)
+        {
+            refusals.remove(marketId);
+        }
+
         final boolean isAwaited = marketId == requestedMarketId && pendingResponse.isAwaiting(correlationId);
         final boolean isExpected = isGranted() &&
             (isAwaited || DISCOVERY_ID == correlationId || UNSOLICITED_ID == correlationId) &&
@@ -502,7 +509,11 @@ final class Session implements ResponseAdapter.Listener
     @Override
     public boolean onOutcome(final NodeOutcome received, final long nowNs)
     {
-        if (isGranted() && OutcomeKind.DURABLE != received.kind)
+        if (RefusalCode.UNKNOWN_MARKET == received.code)
+        {
+            refusals.remove(received.marketId); // The node keeps no count either.
+        }
+        else if (isGranted() && OutcomeKind.DURABLE != received.kind)
         {
             refusals.incrementAndGet(received.marketId);
         }

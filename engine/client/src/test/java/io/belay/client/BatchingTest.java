@@ -67,7 +67,7 @@ class BatchingTest
         rig.client.poll();
 
         assertReceived(3);
-        assertEquals(List.of(Features.APPEND_BATCH), node.clientFeatures);
+        assertEquals(List.of(Features.APPEND_BATCH | Features.MARKET_CLOSED), node.clientFeatures);
         assertEquals(List.of(2), node.batches);
     }
 
@@ -252,16 +252,16 @@ class BatchingTest
         }
 
         market.claim(1);
-        rig.pollFor(1); // The node's features arrive while the request stream cannot take the response.
+        rig.pollFor(1); // The request stream cannot take the announcement.
         market.abort();
         assertReceived(count);
-        assertEquals(List.of(), node.clientFeatures);
+        assertEquals(List.of(Features.MARKET_CLOSED), node.clientFeatures);
 
         rig.client.poll();
         rig.append(market, 1);
         rig.append(market, 1);
         assertReceived(count + 2);
-        assertEquals(List.of(Features.OUTCOME_RANGE), node.clientFeatures);
+        assertEquals(List.of(Features.MARKET_CLOSED, Features.MARKET_CLOSED | Features.OUTCOME_RANGE), node.clientFeatures);
         assertEquals(List.of(), node.batches);
     }
 
