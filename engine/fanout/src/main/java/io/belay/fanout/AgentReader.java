@@ -36,6 +36,7 @@ public final class AgentReader implements NodeFollower
         }
 
         copy.sleeper = Objects.requireNonNull(sleeper, "sleeper");
+        copy.changes = new MarketChanges();
         frames = new LocalFrames(copy, sleeper);
         guard = new CallGuard("AgentReader", frames::close);
         closable = new ClosableHandler(guard);

@@ -58,6 +58,7 @@ final class ArchivedFrames implements FrameSource
         fresh.values().removeIf((position) -> hasOpenedNode || context.isLiveOnly || !ReadPosition.BEGINNING.equals(position));
         fresh.keySet().removeAll(context.jumped); // The archive would lead these markets back to the gap that they skipped.
         hasOpenedNode = true;
+        context.isContinued = true;
         if (!fresh.isEmpty())
         {
             openArchive(fresh);
@@ -197,6 +198,8 @@ final class ArchivedFrames implements FrameSource
     public Map<String, ReadPosition> positions()
     {
         positions.putAll(null != node ? node.positions() : null != archived ? archived.positions() : Map.of());
+        positions.keySet().removeIf(context.changes::isDeleted);
+        fallbackPositions.keySet().removeIf(context.changes::isDeleted);
 
         return new TreeMap<>(positions);
     }

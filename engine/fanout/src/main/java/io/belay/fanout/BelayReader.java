@@ -87,6 +87,7 @@ public final class BelayReader implements AutoCloseable
 
     private static final int HLC_COUNTER_BITS = 16;
 
+    final MarketChanges changes;
     private final FrameSource source;
     private final AtomicLong jumpCount;
     private final ReaderDirectory directory;
@@ -99,8 +100,13 @@ public final class BelayReader implements AutoCloseable
     private boolean isPollComplete;
 
     private BelayReader(
-        final FrameSource source, final AtomicLong jumpCount, final ReaderDirectory directory, final BelayDriver driver)
+        final FrameSource source,
+        final AtomicLong jumpCount,
+        final ReaderDirectory directory,
+        final BelayDriver driver,
+        final MarketChanges changes)
     {
+        this.changes = changes;
         this.source = source;
         this.jumpCount = jumpCount;
         this.directory = directory;
@@ -146,6 +152,7 @@ public final class BelayReader implements AutoCloseable
     private static Context resolve(final Context context)
     {
         final Context copy = new Context(context);
+        copy.changes = new MarketChanges();
         copy.aeronDirectoryName =
             DevLookup.orDevDriver(copy.aeronDirectoryName, null != copy.link, null != copy.server || null != copy.archive);
 
@@ -169,7 +176,8 @@ public final class BelayReader implements AutoCloseable
             directory = null == copy.journal ? null : ReaderDirectory.open(copy.journal);
 
             return new BelayReader(
-                null == directory ? open(copy) : directory.follow(copy, BelayReader::open), jumpCount, directory, driver);
+                null == directory ? open(copy) : directory.follow(copy, BelayReader::open), jumpCount, directory, driver,
+                copy.changes);
         }
         catch (final RuntimeException ex)
         {
@@ -539,6 +547,11 @@ public final class BelayReader implements AutoCloseable
         /** For a server's reader: the name of its client's secret, or empty; and the markets which that secret includes. */
         String owner = "";
         NamePatterns permittedMarkets = NamePatterns.ALL;
+        /** For a server's reader of all markets: those that it reads at other servers. */
+        Set<String> excludedMarkets = Set.of();
+        /** Whether the reader has connected before, so that a market without a position must be a new one. */
+        boolean isContinued;
+        MarketChanges changes = new MarketChanges();
         boolean isPolled;
         /** The calling thread's sleeper if the reader is an {@link AgentReader}; otherwise null. */
         Sleeper sleeper;
@@ -569,6 +582,9 @@ public final class BelayReader implements AutoCloseable
             isWholeEntries = other.isWholeEntries;
             owner = other.owner;
             permittedMarkets = other.permittedMarkets;
+            excludedMarkets = other.excludedMarkets;
+            isContinued = other.isContinued;
+            changes = other.changes;
             isPolled = other.isPolled;
             archive = other.archive;
             shownPositions = other.shownPositions;
@@ -666,6 +682,10 @@ public final class BelayReader implements AutoCloseable
 
         /**
          * Selects the markets to read, replacing any earlier selection.
+         * <p>
+         * A reader of all markets also reads those that are created later, from txid 1. Every reader drops a deleted market,
+         * including the frames that it has not read yet; only a {@linkplain #name named} reader prevents such a deletion. Once
+         * all markets selected here are deleted, the reader fails with {@link ReaderException.Code#UNKNOWN_MARKET}.
          *
          * @param names the markets' names. By default, or with no names, all markets of the node are read.
          * @return this context.
@@ -812,7 +832,9 @@ public final class BelayReader implements AutoCloseable
         }
 
         /**
-         * Makes markets without a {@linkplain #positions(Map) position} start at the end of the log.
+         * Makes markets without a {@linkplain #positions(Map) position} start at the end of the log. This does not apply
+         * to those that are added while the reader runs. Nor does it apply to those of {@code belay market create} if a reader
+         * of all markets resumes from positions, because they were created after the positions were saved.
          *
          * @param value true to deliver only the frames that are committed after connecting. The default is false, which starts at
          *              the oldest retained frame.

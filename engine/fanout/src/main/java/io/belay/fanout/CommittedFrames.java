@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -45,6 +46,7 @@ public final class CommittedFrames
     private final boolean isWholeEntries;
     private int bytesMax = BYTES_MAX;
     private BooleanSupplier skipDeletedFiles = () -> false;
+    private Runnable updateMarkets = () -> { };
     private FollowedLog log;
     private boolean hasSampledWatermarks;
     /** Whether committed frames may still be buffered because of the poll's limit or back pressure. */
@@ -83,6 +85,20 @@ public final class CommittedFrames
         followed.begin(from);
         markets.put(followed.marketId, followed);
         inOrder.add(followed);
+    }
+
+    /** Forgets a market, including its undelivered entries. Must not be called by a handler. */
+    public void remove(final long marketId)
+    {
+        final FollowedMarket market = markets.remove(marketId);
+        inOrder.remove(market);
+        waiting.remove(market);
+    }
+
+    /** Sets the action that may add and remove markets before the entry of an unknown market is skipped. */
+    void whenMarketUnknown(final Runnable action)
+    {
+        updateMarkets = action;
     }
 
     /**
@@ -231,7 +247,7 @@ public final class CommittedFrames
             }
 
             readBytes += length;
-            final FollowedMarket market = length < Entry.PREFIX_LENGTH ? null : markets.get(Entry.marketId(buffer, offset));
+            final FollowedMarket market = length < Entry.PREFIX_LENGTH ? null : marketOf(Entry.marketId(buffer, offset));
             if (null != market)
             {
                 market.onEntry(buffer, offset, length);
@@ -251,12 +267,25 @@ public final class CommittedFrames
         public void onBatch(final long firstSequence, final FrameBatch batch, final int count)
         {
             readBytes += batch.length();
-            final FollowedMarket market = markets.get(Entry.marketId(batch.buffer(), batch.offset()));
+            final FollowedMarket market = marketOf(Entry.marketId(batch.buffer(), batch.offset()));
             if (null != market)
             {
                 market.onBatch(batch);
                 enqueue(market);
             }
+        }
+
+        private FollowedMarket marketOf(final long marketId)
+        {
+            final FollowedMarket market = markets.get(marketId);
+            if (null != market)
+            {
+                return market;
+            }
+
+            updateMarkets.run();
+
+            return markets.get(marketId);
         }
 
         private void enqueue(final FollowedMarket market)
@@ -388,6 +417,25 @@ public final class CommittedFrames
         {
             throw new IllegalStateException("a position needs a reader of exactly one market, not of " + inOrder.size());
         }
+    }
+
+    boolean anyMarket(final LongPredicate test)
+    {
+        for (int i = 0; i < inOrder.size(); i++)
+        {
+            if (test.test(inOrder.get(i).marketId))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Returns whether a followed market has frames up to a txid that remain to be delivered. */
+    boolean hasLag(final long marketId, final long lastTxid)
+    {
+        return markets.get(marketId).lagFrames(lastTxid, log.nextSequence() > log.appendedSequence()) > 0;
     }
 
     boolean follows(final long marketId)

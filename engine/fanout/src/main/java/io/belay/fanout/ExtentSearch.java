@@ -65,12 +65,12 @@ final class ExtentSearch
             Path.of(DriverNodes.driverDirectory(context.aeronDirectoryName)), context.node, context.markets, null).choose();
         try
         {
-            for (int i = 0; i < live.marketCount(); i++)
+            for (final LiveLog.Market market : live.markets())
             {
-                final int row = live.row(i);
-                if (context.markets.isEmpty() || context.markets.contains(live.marketName(row)))
+                final long nextTxid = live.committedTxid(market.row()) + 1;
+                if (live.has(market) && (context.markets.isEmpty() || context.markets.contains(market.name())))
                 {
-                    search.markets.put(live.marketId(row), new Market(live.marketName(row), live.committedTxid(row) + 1));
+                    search.markets.put(market.id(), new Market(market.name(), nextTxid));
                 }
             }
 

@@ -148,7 +148,8 @@ final class FollowedMarket
     /** Publishes this market's position. Returns whether the reader has reached {@code lastTxid}, the last committed frame. */
     boolean publishPosition(final ReaderStatusWriter row, final int index, final long lastTxid, final ReadPosition stored)
     {
-        row.market(index, marketId, null == stored ? position : stored.position(), null == stored ? txid : stored.txid());
+        final long needed = 0 == position && requiresFirstFrame ? 1 : position; // A node retains nothing for position 0.
+        row.market(index, marketId, null == stored ? needed : stored.position(), null == stored ? txid : stored.txid());
 
         return txid >= lastTxid;
     }

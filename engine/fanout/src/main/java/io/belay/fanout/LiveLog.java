@@ -1,18 +1,21 @@
 package io.belay.fanout;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import java.nio.MappedByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
-
 import io.belay.journal.ReadLease;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
+
+import java.lang.invoke.VarHandle;
+import java.nio.MappedByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The shared memory file through which a node publishes its log to the readers on its machine. The file is in the media driver's
@@ -42,12 +45,20 @@ import org.agrona.concurrent.broadcast.BroadcastBufferDescriptor;
  * <p>
  * No entry after the sequence in the int64 at offset 48 supersedes committed frames; see {@link DiscardedEntries}.
  * <p>
+ * If the int64 at offset 56 is not 0, markets come and go, and it increases after each change. The int32 at offset 40 then counts
+ * the rows that have ever been used, and the int64 at offset 96 of a row is its generation, which is odd while it has a market.
+ * Versions up to 0.3.0 check no generation, so the count at offset 4 includes only rows that are never reused; see
+ * {@link LiveRows}. Later readers signal their presence at offset 208 instead of 192.
+ * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
  */
 final class LiveLog
 {
     static final int VERSION = 1;
+    static final int HEADER_LENGTH = 8192;
+    static final int ROW_LENGTH = 128;
+    static final int INSTANCE_OFFSET = 16;
     /** The ring's capacity, excluding its trailer. An entry longer than an eighth of this is read from the files instead. */
     static final int RING_BYTES = 8 << 20;
     /** The number of distinct record types. Types must be positive, so they wrap around after this many sequences. */
@@ -61,12 +72,13 @@ final class LiveLog
     private static final int MARKETS_OFFSET = 4;
     private static final int ROW_LENGTH_OFFSET = 8;
     private static final int NODE_OFFSET = 12;
-    private static final int INSTANCE_OFFSET = 16;
     private static final int WAKES_BY_MARKET_OFFSET = 24;
     private static final int LEASES_OFFSET = 28;
     private static final int REPAIRS_OFFSET = 32;
     private static final int RECEIVING_OFFSET = 36;
+    private static final int ROWS_OFFSET = 40;
     private static final int DISCARD_OFFSET = 48;
+    private static final int CHANGES_OFFSET = 56;
     private static final int RECEIVING_BIT = 1;
     private static final int FOLLOWER_BIT = 2;
     /** These three have separate cache lines, because the appends, the heartbeat and the readers write them independently. */
@@ -74,16 +86,22 @@ final class LiveLog
     private static final int HEARTBEAT_OFFSET = 128;
     private static final int READERS_OFFSET = 192;
     private static final int UNREADABLE_OFFSET = 200;
+    private static final int CURRENT_READERS_OFFSET = 208;
     private static final int NAME_OFFSET = 256;
-    private static final int HEADER_LENGTH = 8192;
     private static final int COMMITTED_POSITION_OFFSET = 8;
     private static final int COMMITTED_TXID_OFFSET = 16;
     private static final int ROW_NAME_OFFSET = 24;
+    private static final int GENERATION_OFFSET = 96;
 
     /** Wrapped in place of unmapped memory, so that a late access throws instead of crashing the JVM. */
     static final byte[] EMPTY = {};
 
     final AtomicBuffer buffer;
+
+    /** A market, and the row that it has for as long as the row has this generation. */
+    record Market(long id, String name, int index, int row, long generation)
+    {
+    }
 
     LiveLog(final AtomicBuffer buffer)
     {
@@ -113,29 +131,25 @@ final class LiveLog
         return name.startsWith(FILE_PREFIX) && name.endsWith(FILE_SUFFIX);
     }
 
-    private static int rowLength(final List<String> marketNames)
+    static int length(final int rowsMax)
     {
-        final int longest = marketNames.stream().mapToInt((name) -> name.getBytes(StandardCharsets.UTF_8).length)
-            .max().orElse(0);
-
-        return BitUtil.align(ROW_NAME_OFFSET + Integer.BYTES + longest + 1, BitUtil.CACHE_LINE_LENGTH);
+        return statesOffset(rowsMax) + BitUtil.align(rowsMax, BitUtil.CACHE_LINE_LENGTH) + RING_BYTES +
+            BroadcastBufferDescriptor.TRAILER_LENGTH;
     }
 
-    static int length(final List<String> marketNames)
+    static int statesOffset(final int rowsMax)
     {
-        return HEADER_LENGTH + marketNames.size() * (rowLength(marketNames) + ReadLease.LENGTH) + RING_BYTES +
-            BitUtil.align(marketNames.size(), BitUtil.CACHE_LINE_LENGTH) + BroadcastBufferDescriptor.TRAILER_LENGTH;
+        return HEADER_LENGTH + rowsMax * (ROW_LENGTH + ReadLease.LENGTH);
     }
 
     /** Writes the immutable header fields. Readers see them only after {@link #publish} has written the version. */
-    void describe(
-        final int nodeId, final String nodeName, final long instance, final Path journal, final List<String> marketNames)
+    void describe(final int nodeId, final String nodeName, final long instance, final Path journal, final int rowsMax)
     {
-        buffer.putInt(MARKETS_OFFSET, marketNames.size(), LITTLE_ENDIAN);
-        buffer.putInt(ROW_LENGTH_OFFSET, rowLength(marketNames), LITTLE_ENDIAN);
+        buffer.putLong(CHANGES_OFFSET, 1);
+        buffer.putInt(ROW_LENGTH_OFFSET, ROW_LENGTH, LITTLE_ENDIAN);
         buffer.putInt(NODE_OFFSET, nodeId, LITTLE_ENDIAN);
         buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
-        buffer.putInt(LEASES_OFFSET, row(marketNames.size()), LITTLE_ENDIAN);
+        buffer.putInt(LEASES_OFFSET, row(rowsMax), LITTLE_ENDIAN);
         final int next = putText(NAME_OFFSET, nodeName);
         putText(next, journal + REJECTION_SUFFIX);
         publishRejection(false);
@@ -258,7 +272,7 @@ final class LiveLog
     {
         if (isWritable())
         {
-            buffer.getAndAddLong(READERS_OFFSET, 1L << Integer.SIZE);
+            buffer.getAndAddLong(0 == changeCount() ? READERS_OFFSET : CURRENT_READERS_OFFSET, 1L << Integer.SIZE);
         }
     }
 
@@ -294,9 +308,9 @@ final class LiveLog
         return null == buffer.byteBuffer() || !buffer.byteBuffer().isReadOnly();
     }
 
-    void enableStaleness()
+    void enableStaleness(final int rowsMax)
     {
-        buffer.putInt(RECEIVING_OFFSET, row(marketCount()) + marketCount() * ReadLease.LENGTH, LITTLE_ENDIAN);
+        buffer.putInt(RECEIVING_OFFSET, statesOffset(rowsMax), LITTLE_ENDIAN);
     }
 
     void state(final int index, final boolean isStale, final boolean isFollower)
@@ -346,12 +360,68 @@ final class LiveLog
 
     long readerSignals()
     {
+        return releasedReaderSignals() + buffer.getLongVolatile(CURRENT_READERS_OFFSET);
+    }
+
+    /** Returns the signals of readers up to version 0.3.0. */
+    long releasedReaderSignals()
+    {
         return buffer.getLongVolatile(READERS_OFFSET);
     }
 
-    int marketCount()
+    /** Returns the number of rows that readers up to version 0.3.0 see. */
+    int releasedRowCount()
     {
-        return buffer.getInt(MARKETS_OFFSET, LITTLE_ENDIAN);
+        return buffer.getIntVolatile(MARKETS_OFFSET);
+    }
+
+    void releasedRowCount(final int expected, final int count)
+    {
+        buffer.compareAndSetInt(MARKETS_OFFSET, expected, count);
+    }
+
+    /** Returns the number of rows that have ever had a market. Later rows may have no memory, and must not even be read. */
+    int rowCount()
+    {
+        return 0 == changeCount() ? releasedRowCount() : buffer.getIntVolatile(ROWS_OFFSET);
+    }
+
+    /** Returns a number that increases after a market has been added or removed; 0 if the node's version does neither. */
+    long changeCount()
+    {
+        return buffer.getLongVolatile(CHANGES_OFFSET);
+    }
+
+    private long generation(final int row)
+    {
+        return 0 == changeCount() ? 1 : buffer.getLongVolatile(row + GENERATION_OFFSET);
+    }
+
+    /** Returns whether a market still has its row, so that whatever was read from the row before this call is its own. */
+    boolean has(final Market market)
+    {
+        return generation(market.row) == market.generation;
+    }
+
+    /** Returns the market in a row, or null if the row is free. */
+    Market market(final int index)
+    {
+        final int row = row(index);
+        final long generation = generation(row);
+        if (0 == (generation & 1))
+        {
+            return null;
+        }
+
+        final Market market = new Market(marketId(row), marketName(row), index, row, generation);
+        VarHandle.acquireFence();
+
+        return has(market) ? market : null;
+    }
+
+    List<Market> markets()
+    {
+        return IntStream.range(0, rowCount()).mapToObj(this::market).filter(Objects::nonNull).toList();
     }
 
     int row(final int index)
@@ -359,10 +429,34 @@ final class LiveLog
         return HEADER_LENGTH + index * buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
     }
 
-    void market(final int row, final long marketId, final String name)
+    void addMarket(final int index, final long marketId, final String name)
     {
+        final int row = row(index);
         buffer.putLong(row, marketId, LITTLE_ENDIAN);
         putText(row + ROW_NAME_OFFSET, name);
+        committedPosition(row, 0);
+        committedTxid(row, 0);
+        buffer.putByte(lastByteOf(row), (byte)0);
+        if (0 != buffer.getInt(RECEIVING_OFFSET, LITTLE_ENDIAN))
+        {
+            state(index, true, false);
+        }
+
+        buffer.putIntRelease(ROWS_OFFSET, Math.max(rowCount(), index + 1));
+        advanceGeneration(row);
+    }
+
+    /** Frees a row. It keeps its content, so readers up to version 0.3.0 see an idle market. */
+    void removeMarket(final int index)
+    {
+        readLease(index).revoke();
+        advanceGeneration(row(index));
+    }
+
+    private void advanceGeneration(final int row)
+    {
+        buffer.getAndAddLong(row + GENERATION_OFFSET, 1);
+        buffer.getAndAddLong(CHANGES_OFFSET, 1);
     }
 
     long marketId(final int row)

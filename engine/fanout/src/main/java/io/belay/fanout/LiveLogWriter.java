@@ -1,5 +1,20 @@
 package io.belay.fanout;
 
+import io.belay.journal.EntryHandler;
+import io.belay.journal.EpochAllocator;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.Markets;
+import io.belay.journal.ReadLease;
+import io.belay.journal.Watermarks;
+import io.belay.support.api.Internal;
+import io.belay.support.thread.Interrupts;
+import io.belay.wake.Sleeper;
+import io.belay.wire.Entry;
+import io.belay.wire.FrameBatch;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.broadcast.BroadcastTransmitter;
+
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.nio.MappedByteBuffer;
@@ -8,21 +23,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-
-import io.belay.journal.EntryHandler;
-import io.belay.journal.EpochAllocator;
-import io.belay.journal.JournalFiles;
-import io.belay.journal.Markets;
-import io.belay.journal.ReadLease;
-import io.belay.journal.Watermarks;
-import io.belay.support.api.Internal;
-import io.belay.wake.Sleeper;
-import io.belay.wire.Entry;
-import io.belay.wire.FrameBatch;
-import io.belay.wire.MarketId;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.broadcast.BroadcastTransmitter;
 
 /**
  * Publishes a node's log to the readers on its machine, at the cost of one copy for each entry and one memory write for each
@@ -35,6 +35,7 @@ public final class LiveLogWriter implements EntryHandler
     private static final int IDLE_HEARTBEATS_MAX = 50;
 
     private final LiveLog log;
+    private final LiveRows rows;
     private final BroadcastTransmitter ring;
     private Sleeper owner;
     private long lastReaderSignals;
@@ -58,14 +59,69 @@ public final class LiveLogWriter implements EntryHandler
         final Path journal,
         final List<String> marketNames)
     {
-        log = new LiveLog(new UnsafeBuffer(mapping));
-        log.describe(nodeId, nodeName, instance, journal.toAbsolutePath(), marketNames);
-        for (int i = 0; i < marketNames.size(); i++)
-        {
-            log.market(log.row(i), MarketId.of(marketNames.get(i)), marketNames.get(i));
-        }
+        this(mapping, nodeId, nodeName, instance, journal, marketNames.size());
+        marketNames.forEach(rows::add);
+    }
 
+    /** Initialises a zero-filled file of {@link #length(int)} bytes, without markets. {@link #create} needs less memory. */
+    public LiveLogWriter(
+        final MappedByteBuffer mapping,
+        final int nodeId,
+        final String nodeName,
+        final long instance,
+        final Path journal,
+        final int marketsMax)
+    {
+        this(mapping, nodeId, nodeName, instance, journal, marketsMax, null);
+    }
+
+    private LiveLogWriter(
+        final MappedByteBuffer mapping,
+        final int nodeId,
+        final String nodeName,
+        final long instance,
+        final Path journal,
+        final int marketsMax,
+        final Path sparseFile)
+    {
+        log = new LiveLog(new UnsafeBuffer(mapping));
+        rows = new LiveRows(log, marketsMax, sparseFile);
+        log.describe(nodeId, nodeName, instance, journal.toAbsolutePath(), rows.rowsMax());
         ring = new BroadcastTransmitter(log.ring());
+    }
+
+    /** Creates or replaces the {@link #file}, without markets. Its rows take memory only once they are used. */
+    public static LiveLogWriter create(
+        final Path file, final int nodeId, final String nodeName, final long instance, final Path journal, final int marketsMax)
+        throws IOException
+    {
+        final MappedByteBuffer mapping = Interrupts.deferDuring(() -> LiveRows.createSparse(file, marketsMax));
+
+        return new LiveLogWriter(mapping, nodeId, nodeName, instance, journal, marketsMax, file);
+    }
+
+    /**
+     * Publishes a market. Call this before its first entry, on the one thread that adds and removes markets. May block.
+     *
+     * @return the index of its row, which is less than twice the limit on markets.
+     * @throws IllegalStateException if no row is {@linkplain #freeRows free}.
+     * @throws java.io.UncheckedIOException if the shared memory is full. Nothing has changed then.
+     */
+    public int addMarket(final String name)
+    {
+        return rows.add(name);
+    }
+
+    /** Tells readers that a market is deleted for good, and frees its row. No thread may write to that row any more. */
+    public void removeMarket(final int index)
+    {
+        rows.remove(index);
+    }
+
+    /** Returns how many more markets can be added. Called on the thread that adds them. */
+    public int freeRows()
+    {
+        return rows.freeCount();
     }
 
     /**
@@ -121,7 +177,13 @@ public final class LiveLogWriter implements EntryHandler
      */
     public static int length(final List<String> marketNames)
     {
-        return LiveLog.length(marketNames);
+        return length(marketNames.size());
+    }
+
+    /** Returns the size in bytes that the file needs for a number of markets with any names. */
+    public static int length(final int marketsMax)
+    {
+        return LiveLog.length(LiveRows.rowsMax(marketsMax));
     }
 
     /**
@@ -170,11 +232,11 @@ public final class LiveLogWriter implements EntryHandler
 
     /**
      * Returns an action that publishes whether the market in a row is stale, and whether the node is its follower. Call this for
-     * all rows before {@link #open}.
+     * every market, or for none.
      */
     public Runnable stalenessPublisher(final int index, final BooleanSupplier isStale, final BooleanSupplier isFollower)
     {
-        log.enableStaleness();
+        log.enableStaleness(rows.rowsMax());
 
         return () -> log.state(index, isStale.getAsBoolean(), isFollower.getAsBoolean());
     }
@@ -262,6 +324,7 @@ public final class LiveLogWriter implements EntryHandler
     public void heartbeat()
     {
         log.heartbeat();
+        rows.onHeartbeat();
         final long readerSignals = log.readerSignals();
         idleHeartbeats = readerSignals == lastReaderSignals ? Math.min(IDLE_HEARTBEATS_MAX, idleHeartbeats + 1) : 0;
         lastReaderSignals = readerSignals;

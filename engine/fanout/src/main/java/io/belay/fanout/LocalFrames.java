@@ -1,21 +1,28 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
-
 import io.belay.journal.ReadLease;
+import io.belay.journal.internal.markets.MarketListFile;
 import io.belay.transport.DriverNodes;
 import io.belay.wake.Backoffs;
 import io.belay.wake.Sleeper;
 import io.belay.wake.WakeIdleStrategy;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /** Reads frames from a node on this machine. If that node dies, continues at another one as soon as one is available. */
 final class LocalFrames implements FrameSource
@@ -41,7 +48,14 @@ final class LocalFrames implements FrameSource
     private final BelayReader.Context context;
     private final Sleeper shared;
     private final CommittedFrames frames;
-    private LocalNodes nodes;
+    private final LocalNodes nodes;
+    private final Set<String> selected;
+    /** The markets that are newer than this reader. Another node may not know them yet. */
+    private final Set<String> later = new HashSet<>();
+    private final Consumer<LiveLog.Market> onAdded = this::onAdded;
+    private final Consumer<LiveLog.Market> onRemoved = (market) -> drop(market.name());
+    private LongPredicate isStaleMarket;
+    private LongPredicate isFollowerMarket;
     private WakeIdleStrategy idle;
     private volatile Sleeper sleeper;
     private LiveLog live;
@@ -79,6 +93,8 @@ final class LocalFrames implements FrameSource
         this.context = context;
         this.shared = shared;
         frames = new CommittedFrames(context.isWholeEntries);
+        selected = new HashSet<>(context.markets);
+        frames.whenMarketUnknown(this::updateMarkets);
         frames.whenOvertaken(() -> log.skipDeletedFiles(frames.positions()));
         if (null != shared || null != context.sleeper)
         {
@@ -89,7 +105,8 @@ final class LocalFrames implements FrameSource
             null == context.journal ? null : ReaderDirectory.journalIn(context.journal));
         try
         {
-            open(nodes.choose());
+            final MarketLists lists = new MarketLists();
+            open(choose(lists), lists);
         }
         catch (final RuntimeException ex)
         {
@@ -98,7 +115,17 @@ final class LocalFrames implements FrameSource
         }
     }
 
-    private void open(final LiveLog chosen)
+    /** Chooses a node that has the reader's markets, other than those that it has deleted or will learn of. */
+    private LiveLog choose(final MarketLists lists)
+    {
+        final List<String> markets = selected.isEmpty() ? List.copyOf(frames.positions().keySet()) : context.markets;
+
+        return new LocalNodes(nodes.driverDirectory(), context.node, markets, nodes.ownJournal()).choose((node, market) ->
+            later.contains(market) || context.changes.isDeleted(market) || lists.isDeleted(node.journal().getParent(), market) ||
+            (null != nodeDirectory && lists.isListed(nodeDirectory, market)));
+    }
+
+    private void open(final LiveLog chosen, final MarketLists lists)
     {
         live = chosen;
         nodeId = live.nodeId();
@@ -137,41 +164,127 @@ final class LocalFrames implements FrameSource
             throw new ReaderException(ReaderException.Code.DAMAGED, ex.getMessage(), ex);
         }
 
-        final Map<String, ReadPosition> known = frames.positions();
-        for (int i = 0; i < live.marketCount(); i++)
-        {
-            final int row = live.row(i);
-            final String market = live.marketName(row);
-            if (context.markets.isEmpty() ? context.permittedMarkets.matches(market) : context.markets.contains(market))
-            {
-                begin(row, market, known.get(market));
-                requestWakeUps(row);
-                lease = chosen.readLease(i);
-                committedPosition = () -> chosen.committedPosition(row);
-            }
-        }
-
-        if (0 == frames.marketCount() && context.permittedMarkets.isLimited())
+        beginMarkets(lists);
+        if (0 == frames.marketCount() && context.permittedMarkets.isLimited() &&
+            Files.notExists(nodeDirectory.resolve(MarketListFile.FILE)))
         {
             throw new ReaderException(ReaderException.Code.REFUSED, "permission denied: this client's secret is limited to " +
                 "the markets " + context.permittedMarkets + ", and node '" + nodeName + "' has none of them");
         }
 
         frames.follow(log);
-        if (nodes.markets().isEmpty())
-        {
-            nodes = new LocalNodes(
-                nodes.driverDirectory(), context.node, List.copyOf(frames.positions().keySet()), nodes.ownJournal());
-        }
-
         CloseHelper.close(row);
         row = ReaderStatusWriter.create(
-            nodes.driverDirectory(), context.name, context.owner, live.nodeId(), frames.marketCount());
+            nodes.driverDirectory(), context.name, context.owner, live.nodeId(), frames.marketCount(),
+            selected.isEmpty() ? NamedReader.encodeSelection(context.permittedMarkets, context.excludedMarkets) : LiveLog.EMPTY);
         row.reconnects(reconnectCount);
         row.needsControlEntries(context.isWholeEntries);
         isAheadPublished = false;
         publishStatus(lastHeartbeatNs);
         row.publish();
+    }
+
+    private void beginMarkets(final MarketLists lists)
+    {
+        final Map<String, ReadPosition> known = frames.positions();
+        final Set<String> absent = new HashSet<>(selected.isEmpty() ? context.positions.keySet() : selected);
+        absent.addAll(known.keySet());
+        isStaleMarket = log.markets()::isStale;
+        isFollowerMarket = log.markets()::isFollower;
+        lease = null;
+        committedPosition = () -> 0;
+        log.markets().poll((market) ->
+        {
+            absent.remove(market.name());
+            if (isWanted(market.name()))
+            {
+                final boolean isNew = !known.containsKey(market.name()) && isNewerThanReader(market.name(), lists);
+                begin(market.id(), market.name(), isNew ? addLater(market.name()) : known.get(market.name()));
+                requestWakeUps(market.row());
+                useLeaseOf(market);
+            }
+        }, onRemoved);
+        absent.stream().filter((market) -> isWanted(market) && lists.isDeleted(nodeDirectory, market)).forEach(this::drop);
+        requireMarket();
+    }
+
+    private boolean isNewerThanReader(final String market, final MarketLists lists)
+    {
+        return selected.isEmpty() && (null != row || (!context.positions.containsKey(market) && (context.isContinued ||
+            (context.isLiveOnly && !context.positions.isEmpty() && lists.isListed(nodeDirectory, market)))));
+    }
+
+    private boolean isWanted(final String market)
+    {
+        return !context.changes.isDeleted(market) && (selected.isEmpty() ?
+            context.permittedMarkets.matches(market) && !context.excludedMarkets.contains(market) : selected.contains(market));
+    }
+
+    private void useLeaseOf(final LiveLog.Market market)
+    {
+        lease = live.readLease(market.index());
+        committedPosition = () -> log.committedPosition(market.id());
+    }
+
+    /** A node adds a market's row before its first entry, so this finds every market whose entry has been read. */
+    private void updateMarkets()
+    {
+        log.markets().poll(onAdded, onRemoved);
+    }
+
+    private void onAdded(final LiveLog.Market market)
+    {
+        if (!isWanted(market.name()))
+        {
+            return;
+        }
+
+        if (!frames.follows(market.id()))
+        {
+            addLater(market.name());
+        }
+
+        log.includeNew(market.id());
+        useLeaseOf(market);
+        if (null != context.sleeper)
+        {
+            context.sleeper.reads(route); // A route for each market would outlast the market.
+        }
+    }
+
+    private ReadPosition addLater(final String market)
+    {
+        final ReadPosition start = context.positions.getOrDefault(market, MarketChanges.START);
+        frames.add(market, start);
+        later.add(market);
+        context.changes.onAdded(market, start);
+
+        return start;
+    }
+
+    private void drop(final String market)
+    {
+        if (isWanted(market))
+        {
+            final long marketId = MarketId.of(market);
+            frames.remove(marketId);
+            log.exclude(marketId);
+            later.remove(market);
+            context.changes.onDeleted(market);
+        }
+    }
+
+    private boolean isExhausted()
+    {
+        return 0 == frames.marketCount() && !selected.isEmpty();
+    }
+
+    private void requireMarket()
+    {
+        if (isExhausted())
+        {
+            throw MarketChanges.nothingLeft(context.markets);
+        }
     }
 
     private void requestWakeUps(final int marketRow)
@@ -198,12 +311,14 @@ final class LocalFrames implements FrameSource
     {
         statusPublishedNs = nowNs;
         isStale = checkedNs != lastHeartbeatNs && lastHeartbeat == live.heartbeatCount(); // The journal's thread has stalled.
-        for (int i = 0; i < live.marketCount() && !isStale; i++)
+        isStale |= frames.anyMarket(isStaleMarket);
+        final boolean isResized = row.resize(frames.marketCount());
+        frames.publishStatus(row, nowNs, context.shownPositions);
+        if (isResized)
         {
-            isStale = live.isStale(i) && frames.follows(live.marketId(live.row(i)));
+            row.publish();
         }
 
-        frames.publishStatus(row, nowNs, context.shownPositions);
         pauseNs = null == shared &&
             !context.isPolled ? PAUSE_PER_READER_NS * (sleeper.readerCount(route, nearCommitRoute) - 1) : 0;
     }
@@ -214,14 +329,14 @@ final class LocalFrames implements FrameSource
         return new WakeIdleStrategy(sleeper, Backoffs.spinBriefly(), true);
     }
 
-    private void begin(final int row, final String market, final ReadPosition known)
+    private void begin(final long marketId, final String market, final ReadPosition known)
     {
         ReadPosition from = null == known ? context.positions.get(market) : known;
         final boolean isLive = null == from && context.isLiveOnly;
         if (null == from)
         {
-            final long txid = live.committedTxid(row); // Read before the position, or the txid could be of a later frame.
-            from = isLive ? new ReadPosition(0, live.committedPosition(row), txid) : ReadPosition.BEGINNING;
+            final long txid = log.committedTxid(marketId); // Read before the position, or the txid could be of a later frame.
+            from = isLive ? new ReadPosition(0, log.committedPosition(marketId), txid) : ReadPosition.BEGINNING;
         }
 
         if (null == known)
@@ -229,7 +344,7 @@ final class LocalFrames implements FrameSource
             frames.add(market, from);
         }
 
-        final long committed = live.committedPosition(row);
+        final long committed = log.committedPosition(marketId);
         final boolean isOwnerShorter = 0 < committed && committed < from.position();
         // A deposed owner is shorter too. Only the epoch and the timestamp can tell its log from one that has diverged.
         if (isOwnerShorter && (0 == from.epoch() || 0 == from.hlc()))
@@ -242,11 +357,11 @@ final class LocalFrames implements FrameSource
         if (0 == from.position() && (isLive || 0 != from.txid() || !context.isWholeEntries))
         {
             // A node that has just started may not know the committed txid; starting in the last file is then sufficient.
-            log.includeAfter(live.marketId(row), isLive && 0 == from.txid() ? Long.MAX_VALUE : from.txid());
+            log.includeAfter(marketId, isLive && 0 == from.txid() ? Long.MAX_VALUE : from.txid());
         }
         else
         {
-            log.include(live.marketId(row), isOwnerShorter ? committed : Math.max(1, from.position()));
+            log.include(marketId, isOwnerShorter ? committed : Math.max(1, from.position()));
         }
     }
 
@@ -260,6 +375,8 @@ final class LocalFrames implements FrameSource
                 return 0;
             }
 
+            updateMarkets();
+            requireMarket();
             final int count = frames.poll(handler, limit);
             hasRead |= count > 0;
             row.count(count);
@@ -310,15 +427,7 @@ final class LocalFrames implements FrameSource
     /** Returns whether the node is a follower of one of the markets. */
     boolean isAtFollower()
     {
-        for (int i = 0; null != log && i < live.marketCount(); i++)
-        {
-            if (live.isFollower(i) && frames.follows(live.marketId(live.row(i))))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        return null != log && frames.anyMarket(isFollowerMarket);
     }
 
     /** Returns the maximum time in nanoseconds that a caller with its own sleeper may sleep. */
@@ -357,6 +466,11 @@ final class LocalFrames implements FrameSource
 
     long leasedPosition()
     {
+        if (isExhausted())
+        {
+            return NodeFollower.NO_LEASE;
+        }
+
         frames.requireOneMarket();
         final long position = null == log || null == lease ?
             ReadLease.NONE : lease.leasedPosition(committedPosition, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
@@ -366,6 +480,11 @@ final class LocalFrames implements FrameSource
 
     boolean hasConsumedOwnerCommits()
     {
+        if (isExhausted())
+        {
+            return false;
+        }
+
         frames.requireOneMarket();
 
         return null != log && frames.hasConsumed(committedPosition.getAsLong());
@@ -373,7 +492,7 @@ final class LocalFrames implements FrameSource
 
     boolean hasConsumed(final long position)
     {
-        return frames.hasConsumed(position);
+        return !isExhausted() && frames.hasConsumed(position);
     }
 
     @Override
@@ -442,9 +561,10 @@ final class LocalFrames implements FrameSource
         checkedNs = nowNs;
         try
         {
-            final LiveLog next = nodes.choose();
+            final MarketLists lists = new MarketLists();
+            final LiveLog next = choose(lists);
             reconnectCount++;
-            open(next);
+            open(next, lists);
 
             return true;
         }

@@ -9,12 +9,11 @@ import io.belay.journal.EntryRetiredException;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.JournalReader;
+import io.belay.journal.Markets;
 import io.belay.journal.internal.IntactEntries;
 import io.belay.journal.internal.RetainedRange;
-import io.belay.journal.Markets;
 import io.belay.wire.MarketId;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.broadcast.BroadcastReceiver;
@@ -38,7 +37,7 @@ final class LocalLog implements FollowedLog
     private final long firstRetainedSequence;
     private final AtomicBuffer ringBuffer;
     private final BroadcastReceiver ring;
-    private final Long2LongHashMap rows = new Long2LongHashMap(0);
+    private final LiveMarkets markets;
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
     private final LongHashSet marketIds = new LongHashSet();
     private Map<Long, DeletedEntries> deleted;
@@ -61,13 +60,26 @@ final class LocalLog implements FollowedLog
         firstRetainedSequence = RetainedRange.firstSequence(files);
         ringBuffer = live.ring();
         ring = new BroadcastReceiver(ringBuffer);
-        for (int i = 0; i < live.marketCount(); i++)
-        {
-            rows.put(live.marketId(live.row(i)), live.row(i));
-        }
-
+        markets = new LiveMarkets(live);
         nextSequence = live.appended() + 1;
         deleted = readDeleted();
+    }
+
+    /** Returns the node's markets. One that their first poll does not report has no entry before the start of this log. */
+    LiveMarkets markets()
+    {
+        return markets;
+    }
+
+    /** Includes a market whose entries are all still to be read. */
+    void includeNew(final long marketId)
+    {
+        marketIds.add(marketId);
+    }
+
+    void exclude(final long marketId)
+    {
+        marketIds.remove(marketId);
     }
 
     /** Moves the start back, if necessary, so that it includes a market's entry at the given position. */
@@ -114,13 +126,13 @@ final class LocalLog implements FollowedLog
     @Override
     public long committedPosition(final long marketId)
     {
-        return live.committedPosition((int)rows.get(marketId));
+        return markets.committedPosition(marketId);
     }
 
     @Override
     public long committedTxid(final long marketId)
     {
-        return live.committedTxid((int)rows.get(marketId));
+        return markets.committedTxid(marketId);
     }
 
     @Override
@@ -145,11 +157,11 @@ final class LocalLog implements FollowedLog
             return Map.of();
         }
 
-        final Markets markets = new Markets();
-        oldest.restore(markets);
+        final Markets ends = new Markets();
+        oldest.restore(ends);
 
         return oldest.markets().stream().collect(Collectors.toMap(
-            CycleSummary.Market::marketId, (market) -> DeletedEntries.before(market, markets.get(market.marketId()).chain())));
+            CycleSummary.Market::marketId, (market) -> DeletedEntries.before(market, ends.get(market.marketId()).chain())));
     }
 
     /**

@@ -1,5 +1,10 @@
 package io.belay.fanout;
 
+import io.belay.journal.JournalFiles;
+import io.belay.journal.ReadPermission;
+import io.belay.support.thread.Interrupts;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,13 +14,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
-
-import io.belay.journal.JournalFiles;
-import io.belay.journal.ReadPermission;
-import io.belay.support.thread.Interrupts;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Selects the node to read from among those that use a media driver. A reader that publishes its own journal, a drop copy, can
@@ -32,12 +35,18 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
     /** Returns the mapped log of the best running node. Throws a {@link ReaderException} if there is none. */
     LiveLog choose()
     {
+        return choose((log, market) -> false);
+    }
+
+    /** @param mayLack tests whether a node is acceptable although it does not have one of the markets. */
+    LiveLog choose(final BiPredicate<LiveLog, String> mayLack)
+    {
         final List<LiveLog> all = logs();
         LiveLog chosen = null;
         try
         {
             final boolean hasAnyNode = all.stream().anyMatch((log) -> !log.isDropCopy());
-            chosen = choose(all.stream().filter(LocalNodes::isAlive).toList(), hasAnyNode);
+            chosen = best(all.stream().filter(LocalNodes::isAlive).toList(), hasAnyNode, mayLack);
 
             return chosen;
         }
@@ -59,7 +68,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
             nodeName.equals(log.nodeName()) && !log.journal().equals(ownJournal);
     }
 
-    private LiveLog choose(final List<LiveLog> alive, final boolean hasAnyNode)
+    private LiveLog best(final List<LiveLog> alive, final boolean hasAnyNode, final BiPredicate<LiveLog, String> mayLack)
     {
         final List<LiveLog> wanted = alive.stream().filter((log) -> isWanted(log, hasAnyNode)).toList();
         final List<LiveLog> nodes = wanted.stream().filter((log) -> !log.isDropCopy()).toList();
@@ -77,7 +86,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         LiveLog best = null;
         for (final LiveLog log : named)
         {
-            if (missing(log).isEmpty() && (null == best || ownedCount(log) > ownedCount(best)))
+            if (missing(log, mayLack).isEmpty() && (null == best || ownedCount(log) > ownedCount(best)))
             {
                 best = log;
             }
@@ -87,7 +96,8 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         {
             final LiveLog nearest = named.get(0);
             throw new ReaderException(ReaderException.Code.UNKNOWN_MARKET, "node '" + nearest.nodeName() +
-                "' has no market " + String.join(", ", missing(nearest)) + "; its markets are " +
+                "' has no market " + String.join(", ", missing(nearest, mayLack)) +
+                (nearest.markets().isEmpty() ? "; it has no markets" : "; its markets are ") +
                 String.join(", ", namesOf(nearest).stream().limit(20).toList()));
         }
 
@@ -148,7 +158,7 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         try (FileChannel channel = FileChannel.open(file, access))
         {
             final long length = channel.size();
-            if (length < LiveLog.length(List.of()))
+            if (length < LiveLog.length(0))
             {
                 return null; // The file is still being created.
             }
@@ -216,32 +226,26 @@ record LocalNodes(Path driverDirectory, String nodeName, List<String> markets, P
         }
     }
 
-    private List<String> missing(final LiveLog log)
+    private List<String> missing(final LiveLog log, final BiPredicate<LiveLog, String> mayLack)
     {
-        final List<String> available = namesOf(log);
+        final Set<String> available = new HashSet<>(namesOf(log));
 
-        return markets.stream().filter((market) -> !available.contains(market)).toList();
+        return markets.stream().filter((market) -> !available.contains(market) && !mayLack.test(log, market)).toList();
     }
 
     private static List<String> namesOf(final LiveLog log)
     {
-        final List<String> names = new ArrayList<>();
-        for (int i = 0; i < log.marketCount(); i++)
-        {
-            names.add(log.marketName(log.row(i)));
-        }
-
-        return names;
+        return log.markets().stream().map(LiveLog.Market::name).toList();
     }
 
     /** Counts the wanted markets that a node owns. The owner is preferred because it learns of commits first. */
     private int ownedCount(final LiveLog log)
     {
         int count = 0;
-        for (int i = 0; i < log.marketCount(); i++)
+        final Set<String> wanted = new HashSet<>(markets);
+        for (final LiveLog.Market market : log.markets())
         {
-            final int row = log.row(i);
-            if (log.committedPosition(row) > 0 && (markets.isEmpty() || markets.contains(log.marketName(row))))
+            if (log.committedPosition(market.row()) > 0 && (wanted.isEmpty() || wanted.contains(market.name())))
             {
                 count++;
             }

@@ -52,7 +52,7 @@ public record ObservedReader(
     /** A reader counts as actively polled if its status is younger than this. */
     private static final long FRESH_NS = 2_000_000_000L;
     /** How often a file is read if a concurrent write leaves a checksum invalid. */
-    private static final int READ_ATTEMPTS_MAX = 3;
+    static final int READ_ATTEMPTS_MAX = 3;
     private static final String UNREADABLE = "its position is unknown: ";
 
     /**
@@ -280,7 +280,7 @@ public record ObservedReader(
         return null == reader ? Long.MAX_VALUE : reader.silentNs;
     }
 
-    private static UnsafeBuffer read(final Path file, final int marketsMax) throws IOException
+    static UnsafeBuffer read(final Path file, final int marketsMax) throws IOException
     {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
         {
@@ -295,7 +295,7 @@ public record ObservedReader(
         }
     }
 
-    private static ObservedReader decode(final UnsafeBuffer buffer, final Path file)
+    static ObservedReader decode(final UnsafeBuffer buffer, final Path file)
     {
         if (ReaderStatusFile.VERSION != buffer.getInt(0, LITTLE_ENDIAN))
         {

@@ -43,6 +43,7 @@ final class PositionResetFrames implements FrameSource
         positions = new TreeMap<>(context.positions);
         open();
         positions.keySet().retainAll(source.positions().keySet());
+        context.isContinued = true;
     }
 
     private void open()
@@ -88,6 +89,12 @@ final class PositionResetFrames implements FrameSource
         }
 
         final ReadPosition to = isToOldest ? ReadPosition.BEGINNING : newest(market);
+        if (null == to)
+        {
+            positionError = null;
+            return;
+        }
+
         // If the handler throws, the reset is reported again.
         context.jumpHandler.accept(new Jump(market, from, context.whenGone, positionError.code()));
         positions.put(market, to);
@@ -97,12 +104,22 @@ final class PositionResetFrames implements FrameSource
         positionError = null;
     }
 
+    /** Returns the end of a market, or null if the market has been deleted. */
     private ReadPosition newest(final String market)
     {
         try (FrameSource live = opener.apply(
             new BelayReader.Context(context).name("").archive(null).markets(market).positions(Map.of()).liveOnly(true)))
         {
             return live.positions().get(market);
+        }
+        catch (final ReaderException ex)
+        {
+            if (context.changes.isDeleted(market))
+            {
+                return null;
+            }
+
+            throw ex;
         }
     }
 
@@ -252,6 +269,9 @@ final class PositionResetFrames implements FrameSource
     public Map<String, ReadPosition> positions()
     {
         positions.putAll(null == source ? Map.of() : source.positions());
+        positions.keySet().removeIf(context.changes::isDeleted);
+        jumpedHlcs.keySet().removeIf(context.changes::isDeleted);
+        possiblyTruncated.removeIf(context.changes::isDeleted);
 
         return new TreeMap<>(positions);
     }

@@ -26,7 +26,7 @@ public final class ReaderException extends RuntimeException
          * driver is unavailable.
          */
         NO_NODE,
-        /** The node has no market with that name. */
+        /** The node has no market with that name, or all of the selected markets have been deleted. */
         UNKNOWN_MARKET,
         /**
          * Retention has deleted the next frame. Restart from a snapshot, or set an

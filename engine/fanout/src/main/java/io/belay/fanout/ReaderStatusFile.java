@@ -26,6 +26,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * All numbers are little-endian. A second copy of all markets follows the first and is written after it, so one copy is intact
  * wherever the reader stops or dies. Releases up to 4599dc31 write and read only the first copy.
  * <p>
+ * A reader of all markets appends its selection, which has the length in the int32 at offset 100; see {@link NamedReader}. The
+ * file is replaced when the number of markets changes.
+ * <p>
  * A reader writes its position but not its lag. Observers compute the lag, so it grows even while the reader is stalled.
  */
 final class ReaderStatusFile
@@ -58,6 +61,7 @@ final class ReaderStatusFile
     static final byte NEEDS_NEXT_ENTRY = 2;
     /** A byte with the length of the owner's name, which is the name of a client's secret. Versions up to 0.3.0 leave it 0. */
     static final int OWNER_LENGTH_OFFSET = 98;
+    static final int SELECTION_LENGTH_OFFSET = 100;
     /** The owner's name takes the end of the error's field. */
     static final int OWNER_OFFSET = HEADER_LENGTH - 32;
     static final int NAME_OFFSET = 128;

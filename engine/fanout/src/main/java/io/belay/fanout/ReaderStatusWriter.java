@@ -48,9 +48,11 @@ final class ReaderStatusWriter implements AutoCloseable
 
     private final Path file;
     private final LivenessLocks.LockedFile lock;
-    private final UnsafeBuffer buffer;
+    private UnsafeBuffer buffer;
     private final String name;
     private long rateNs = System.nanoTime();
+    /** Whether the published file has the wrong size, because it could not be replaced. */
+    private boolean isOutdated;
     private long frameCount;
 
     private ReaderStatusWriter(final Path file, final LivenessLocks.LockedFile lock, final UnsafeBuffer buffer, final String name)
@@ -85,8 +87,20 @@ final class ReaderStatusWriter implements AutoCloseable
     static ReaderStatusWriter create(
         final Path directory, final String name, final String owner, final int nodeId, final int marketCount)
     {
+        return create(directory, name, owner, nodeId, marketCount, LiveLog.EMPTY);
+    }
+
+    /** @param selection the result of {@link NamedReader#encodeSelection} for a reader of all markets; otherwise empty. */
+    static ReaderStatusWriter create(
+        final Path directory,
+        final String name,
+        final String owner,
+        final int nodeId,
+        final int marketCount,
+        final byte[] selection)
+    {
         final Path file = directory.resolve(ReaderStatusFile.nameOf(name));
-        final int length = ReaderStatusFile.length(marketCount);
+        final int length = ReaderStatusFile.length(marketCount) + selection.length;
         LivenessLocks.LockedFile lock = null;
         UnsafeBuffer buffer;
         try
@@ -124,6 +138,8 @@ final class ReaderStatusWriter implements AutoCloseable
         buffer.putByte(ReaderStatusFile.NEEDS_OFFSET, ReaderStatusFile.NEEDS_NEXT_FRAME);
         ReaderStatusFile.putText(buffer, ReaderStatusFile.NAME_OFFSET, ReaderStatusFile.ERROR_OFFSET, name);
         ReaderStatusFile.putOwner(buffer, owner);
+        buffer.putInt(ReaderStatusFile.SELECTION_LENGTH_OFFSET, selection.length, LITTLE_ENDIAN);
+        buffer.putBytes(length - selection.length, selection);
 
         return new ReaderStatusWriter(file, lock, buffer, name);
     }
@@ -135,6 +151,51 @@ final class ReaderStatusWriter implements AutoCloseable
     static boolean mayReplace(final String owner, final String name, final String earlierOwner)
     {
         return owner.equals(earlierOwner) || (earlierOwner.isEmpty() && owner.equals(name));
+    }
+
+    /** Returns true if the number of markets has changed. The caller must then write all of them, and {@link #publish}. */
+    boolean resize(final int marketCount)
+    {
+        final int oldCount = buffer.getInt(ReaderStatusFile.MARKETS_OFFSET, LITTLE_ENDIAN);
+        if (marketCount == oldCount && !isOutdated)
+        {
+            return false;
+        }
+
+        final int selectionLength = buffer.getInt(ReaderStatusFile.SELECTION_LENGTH_OFFSET, LITTLE_ENDIAN);
+        final UnsafeBuffer next = replacement(ReaderStatusFile.length(marketCount) + selectionLength);
+        next.putBytes(0, buffer, 0, ReaderStatusFile.HEADER_LENGTH);
+        next.putBytes(ReaderStatusFile.length(marketCount), buffer, ReaderStatusFile.length(oldCount), selectionLength);
+        next.putInt(ReaderStatusFile.MARKETS_OFFSET, marketCount, LITTLE_ENDIAN);
+        unmap();
+        buffer = next;
+
+        return true;
+    }
+
+    private UnsafeBuffer replacement(final int length)
+    {
+        try
+        {
+            if (isOutdated || null != buffer.byteBuffer())
+            {
+                final UnsafeBuffer mapped = new UnsafeBuffer(SharedFile.createMapped(unfinished(file), length));
+                isOutdated = false;
+
+                return mapped;
+            }
+        }
+        catch (final IOException ex)
+        {
+            if (!isOutdated)
+            {
+                warnNotPublished(name, file, ex);
+            }
+
+            isOutdated = true;
+        }
+
+        return new UnsafeBuffer(new byte[length]);
     }
 
     void needsControlEntries(final boolean isNeeded)
@@ -181,7 +242,9 @@ final class ReaderStatusWriter implements AutoCloseable
                 .filter((reader) -> !name.isEmpty() && name.equals(reader.name()) && !reader.isAlive()).toList();
             if (!dead.isEmpty())
             {
-                publishAtOtherServer(create(directory, name, owner, (int)dead.get(0).nodeId(), positions.size()), positions);
+                final byte[] selection = NamedReader.selectionOf(directory.resolve(ReaderStatusFile.nameOf(name)));
+                publishAtOtherServer(
+                    create(directory, name, owner, (int)dead.get(0).nodeId(), positions.size(), selection), positions);
             }
         }
         catch (final IOException | ReaderException ignore)
@@ -199,7 +262,8 @@ final class ReaderStatusWriter implements AutoCloseable
             for (final Map.Entry<String, ReadPosition> market : positions.entrySet())
             {
                 final ReadPosition readPosition = market.getValue();
-                row.market(index++, MarketId.of(market.getKey()), readPosition.position(), readPosition.txid());
+                row.market(index++, MarketId.of(market.getKey()),
+                    readPosition.requiresFirstFrame() ? 1 : readPosition.position(), readPosition.txid());
                 lastMs = Math.max(lastMs, readPosition.hlc() >>> HLC_COUNTER_BITS);
             }
 
@@ -373,15 +437,20 @@ final class ReaderStatusWriter implements AutoCloseable
         ReaderStatusFile.putText(buffer, ReaderStatusFile.ERROR_OFFSET, ReaderStatusFile.OWNER_OFFSET, text);
     }
 
-    @Override
-    public void close()
+    private void unmap()
     {
         if (buffer.byteBuffer() instanceof MappedByteBuffer mapping)
         {
             buffer.wrap(new byte[buffer.capacity()]);
             IoUtil.unmap(mapping);
         }
+    }
 
+    @Override
+    public void close()
+    {
+        unmap();
+        isOutdated = false;
         try
         {
             if (name.isEmpty())
