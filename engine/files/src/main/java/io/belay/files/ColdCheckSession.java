@@ -39,7 +39,6 @@ final class ColdCheckSession implements SupervisedWorker.Session
     private final SegmentStore store;
     private final ColdRepair repair;
     private final FilesDirectory directory;
-    private final long startNs = System.nanoTime();
     private final Map<String, LastCheck> lastChecks = new HashMap<>();
     /**
      * Names of corrupt objects, persisted on disk. A listing does not reveal corruption, so without them a restarted process
@@ -77,6 +76,8 @@ final class ColdCheckSession implements SupervisedWorker.Session
                 }
             }
 
+            lastChecks.keySet().retainAll(state.markets.keySet());
+            corruptSinceNs.keySet().removeIf((object) -> !state.names.containsKey(object.marketId()));
             repair.endRound();
             worker.sleep(IDLE_SLEEP_NS);
         }
@@ -98,7 +99,7 @@ final class ColdCheckSession implements SupervisedWorker.Session
             return ageNs >= INTERVALS_PER_CHECK * intervalNs;
         }
 
-        final boolean awaitsFirstUpload = 0 == market.lastCheck.endPosition() && last.timeNs - startNs < intervalNs;
+        final boolean awaitsFirstUpload = 0 == market.lastCheck.endPosition() && last.timeNs - market.addedNs < intervalNs;
 
         return ageNs >= (awaitsFirstUpload ? intervalNs / EARLY_CHECKS_PER_INTERVAL : intervalNs);
     }

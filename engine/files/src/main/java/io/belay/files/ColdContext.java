@@ -1,11 +1,7 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicLong;
-
 import io.belay.fanout.BelayReader;
+import io.belay.files.cold.ColdConfig;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.FileSpool;
 import io.belay.files.cold.GuardedStore;
@@ -13,6 +9,12 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -25,10 +27,16 @@ import static java.lang.System.Logger.Level.WARNING;
  * @param rateLimiter            the rate limiter shared by all transfers.
  * @param state           the state of the backup.
  * @param log             receives messages for the operator; called from any thread.
+ * @param current         supplies the configuration as of the last reload.
  */
 record ColdContext(FilesConfig config, BackedUpNode node, String driverDirectory, RateLimiter rateLimiter, BackupState state,
-    System.Logger log)
+    System.Logger log, Supplier<FilesConfig> current)
 {
+    ColdConfig coldOf(final String market)
+    {
+        return current.get().cold().forMarket(market);
+    }
+
     BelayReader.Context reader()
     {
         return config.reader(driverDirectory);
@@ -49,7 +57,20 @@ record ColdContext(FilesConfig config, BackedUpNode node, String driverDirectory
 
     GuardedStore guard(final SegmentStore store)
     {
-        return new GuardedStore(store, config.cold().mayDelete(), state.corrupt, log);
+        return new GuardedStore(store, this::mayDelete, state.corrupt, log);
+    }
+
+    boolean mayDelete(final String objectName)
+    {
+        final ObjectName object = ObjectName.parse(objectName);
+        if (null == object)
+        {
+            return current.get().cold().mayDelete();
+        }
+
+        final String market = state.names.get(object.marketId());
+
+        return null != market && coldOf(market).mayDelete();
     }
 
     /** Records that an object is corrupt. Returns false if that was already known. */

@@ -1,17 +1,5 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
@@ -31,6 +19,19 @@ import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
@@ -70,6 +71,8 @@ final class ColdRepair
     void endRound()
     {
         journal = null;
+        Stream.of(unrepairableGaps.keySet(), failingMarkets, missingObjects.keySet())
+            .forEach((names) -> names.retainAll(context.state().markets.keySet()));
     }
 
     /**
@@ -157,7 +160,7 @@ final class ColdRepair
     {
         try
         {
-            if (context.config().cold().mayDelete())
+            if (context.mayDelete(name.toString()))
             {
                 ObjectCheck.readAll(store, name);
                 context.state().corrupt.remove(name.toString());
@@ -258,7 +261,7 @@ final class ColdRepair
     {
         target = null == target ? context.newTarget(store, "repair") : target;
         journal = null == journal ? context.node().markets() : journal;
-        final ColdMarketWriter writer = new ColdMarketWriter(target, market);
+        final ColdMarketWriter writer = new ColdMarketWriter(target.with(context.coldOf(market)), market);
         writer.resumeAfter(journal.get(MarketId.of(market)), after);
 
         return writer;

@@ -1,18 +1,11 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.clock.Hlc;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import io.belay.files.cold.ColdConfig;
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
@@ -27,9 +20,19 @@ import io.belay.files.store.SegmentStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.SnapshotException;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
@@ -46,6 +49,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
     private static final long DRAIN_NS_MAX = TimeUnit.SECONDS.toNanos(2);
     private static final long DELETE_RETRY_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int OWNER_CHECKS_PER_INTERVAL = 10;
+    private static final long MARKET_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final ReadPosition FIRST_ENTRY = new ReadPosition(0, 1, 0);
 
     private final ColdContext context;
     private final FilesConfig config;
@@ -57,6 +62,11 @@ final class ColdUploadSession implements SupervisedWorker.Session
     private final Map<String, MarketUpload> markets = new TreeMap<>();
     private Set<String> owned = Set.of();
     private long ownerCheckNs;
+    private long marketCheckNs;
+    private ColdTarget target;
+    private ColdConfig applied;
+    private MarketListUpload list;
+    private boolean isCaughtUp;
     private long deletesRetriedNs = System.nanoTime();
     private long readBytes;
     private long readHlc;
@@ -102,24 +112,22 @@ final class ColdUploadSession implements SupervisedWorker.Session
         final Set<String> names;
         try (BelayReader probeReader = BelayReader.connect(context.reader().liveOnly(true)))
         {
-            names = probeReader.positions().keySet();
+            names = new HashSet<>(probeReader.positions().keySet());
         }
 
+        list = new MarketListUpload(context, store);
+        list.poll();
+        names.removeIf(this::isDeleted);
         store.init();
-        final ColdTarget target = context.newTarget(store, "upload");
-        final Markets journal = readJournal();
+        target = context.newTarget(store, "upload");
+        final Markets journal = readJournal(names.stream().anyMatch((name) -> !context.coldOf(name).plainStreams().isEmpty()));
         for (final String name : names)
         {
             rejectRehearsalInForeignStore(name, journal.get(MarketId.of(name)));
         }
 
-        state.markets.keySet().retainAll(names);
-        for (final String name : names)
-        {
-            state.markets.putIfAbsent(name, new BackupState.Market());
-            markets.put(name, new MarketUpload(name, target, state.markets.get(name), context.log()));
-        }
-
+        state.retain(names);
+        names.forEach((name) -> add(name, false));
         resume(worker, List.copyOf(markets.values()), journal);
         if (rawStore instanceof DirectoryObjectStore directory)
         {
@@ -127,6 +135,58 @@ final class ColdUploadSession implements SupervisedWorker.Session
         }
 
         state.mayWrite = true;
+    }
+
+    private boolean isDeleted(final String market)
+    {
+        return list.local().isDeleted(MarketId.of(market));
+    }
+
+    private MarketUpload add(final String name, final boolean isNew)
+    {
+        final MarketUpload market = new MarketUpload(
+            name, target.with(context.coldOf(name)), state.add(name, isNew, System.currentTimeMillis()), context.log());
+        markets.put(name, market);
+
+        return market;
+    }
+
+    /** Returns the upload of a market that the running reader has, or null if the market is deleted. */
+    private MarketUpload uploadOf(final String name)
+    {
+        MarketUpload market = markets.get(name);
+        if (null == market && !isDeleted(name))
+        {
+            market = add(name, true);
+            market.startNew();
+        }
+
+        return market;
+    }
+
+    /** Follows the node's markets and their settings. An upload ends before its tombstone is stored, which permits a purge. */
+    private void followMarkets(final BelayReader reader)
+    {
+        list.poll();
+        reader.positions().keySet().forEach(this::uploadOf);
+        final List<MarketUpload> deleted =
+            markets.values().stream().filter((market) -> list.local().isDeleted(market.marketId)).toList();
+        if (!deleted.isEmpty())
+        {
+            deleted.forEach((market) -> markets.remove(market.name).close());
+            state.retain(markets.keySet());
+        }
+
+        final ColdConfig current = context.current().get().cold();
+        if (!current.equals(applied))
+        {
+            applied = current;
+            markets.values().forEach((market) -> market.configure(current.forMarket(market.name)));
+        }
+
+        list.doWork(System.nanoTime());
+        markets.values().forEach((market) -> market.follow(list));
+        marketCheckNs = System.nanoTime();
     }
 
     /**
@@ -140,15 +200,15 @@ final class ColdUploadSession implements SupervisedWorker.Session
             .anyMatch((object) -> ObjectName.Kind.ORIGIN == object.kind() && object.epoch() != origin))
         {
             state.mayWrite = false;
-            state.markets.clear();
+            state.retain(Set.of());
             throw new IOException("this cluster is a rehearsal and does not write to " + store + ", which belongs to another " +
                 "cluster. To back up the rehearsal too, set belay.files.cold to an empty directory or S3 prefix");
         }
     }
 
-    private Markets readJournal() throws IOException
+    private Markets readJournal(final boolean hasPlainStreams) throws IOException
     {
-        return config.cold().plainStreams().isEmpty() ? node.markets() : node.marketsWithClients();
+        return hasPlainStreams ? node.marketsWithClients() : node.markets();
     }
 
     private void resumeDue(final SupervisedWorker worker) throws IOException
@@ -157,7 +217,7 @@ final class ColdUploadSession implements SupervisedWorker.Session
             markets.values().stream().filter((market) -> !market.isResumed() && market.isDue(System.nanoTime())).toList();
         if (!due.isEmpty())
         {
-            final Markets journal = readJournal();
+            final Markets journal = readJournal(due.stream().anyMatch(MarketUpload::isPlainStream));
             for (final MarketUpload market : due)
             {
                 rejectRehearsalInForeignStore(market.name, journal.get(MarketId.of(market.name)));
@@ -188,16 +248,27 @@ final class ColdUploadSession implements SupervisedWorker.Session
         final Map<String, ReadPosition> positions = new HashMap<>();
         markets.forEach((name, market) -> positions.compute(name, (unused, none) -> market.startReading()));
         final BelayReader.Context settings = context.reader().name(FilesConfig.readerName(config.name()))
-            .markets(markets.keySet().toArray(String[]::new)).positions(positions).liveOnly(true).wholeEntries(true)
-            .shownPositions((name) -> markets.get(name).retentionPosition());
+            .positions(positions).liveOnly(true).wholeEntries(true)
+            .shownPositions((name) -> markets.containsKey(name) ? markets.get(name).retentionPosition() : FIRST_ENTRY);
         try (BelayReader reader = BelayReader.connect(settings))
         {
+            // The reader skips the entries of a market that appeared just before it. Resuming that one replaces the reader.
+            reader.positions().keySet().stream().filter((name) -> !markets.containsKey(name) && !isDeleted(name)).toList()
+                .forEach((name) -> add(name, true));
             runPeriodicTasks();
+            followMarkets(reader);
             while (!worker.isStopping() && 0 == reader.reconnectCount() &&
                 markets.values().stream().noneMatch(MarketUpload::needsNewReader))
             {
-                read(reader);
-                if (System.nanoTime() - ownerCheckNs >= config.cold().intervalNs() / OWNER_CHECKS_PER_INTERVAL)
+                final int knownCount = markets.size();
+                isCaughtUp = read(reader) < BATCH;
+                final boolean hasNewMarkets = markets.size() > knownCount;
+                if (hasNewMarkets || System.nanoTime() - marketCheckNs >= MARKET_CHECK_NS)
+                {
+                    followMarkets(reader); // A market's record is uploaded before its entries.
+                }
+
+                if (hasNewMarkets || System.nanoTime() - ownerCheckNs >= config.cold().intervalNs() / OWNER_CHECKS_PER_INTERVAL)
                 {
                     runPeriodicTasks();
                 }
@@ -209,6 +280,7 @@ final class ColdUploadSession implements SupervisedWorker.Session
             if (worker.isStopping())
             {
                 drain(reader);
+                followMarkets(reader);
                 write(worker, true); // Flush before the reader closes, so that the reader reports the final uploaded positions.
             }
 
@@ -217,7 +289,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
         catch (final ReaderException ex)
         {
             write(worker, true);
-            if (ex.market().isEmpty() || !markets.get(ex.market()).onRetired())
+            final MarketUpload market = ex.market().isEmpty() ? null : uploadOf(ex.market());
+            if (null == market || !market.onRetired())
             {
                 throw ex;
             }
@@ -298,7 +371,11 @@ final class ColdUploadSession implements SupervisedWorker.Session
             readHlc = Entry.hlc(frame.entry(), 0);
         }
 
-        markets.get(frame.market()).onEntry(frame.entry());
+        final MarketUpload market = uploadOf(frame.market());
+        if (null != market)
+        {
+            market.onEntry(frame.entry());
+        }
     }
 
     private void runPeriodicTasks()
@@ -320,7 +397,8 @@ final class ColdUploadSession implements SupervisedWorker.Session
             {
                 market.publishProgress();
             }
-            else if (!attempt(worker, market, () -> market.write(owned.contains(market.name), isFlush)))
+            else if (!attempt(worker, market,
+                () -> market.write(owned.contains(market.name), isFlush || (isCaughtUp && market.hasFinalFrames()))))
             {
                 markets.values().forEach(MarketUpload::publishProgress);
                 return;
@@ -359,7 +437,14 @@ final class ColdUploadSession implements SupervisedWorker.Session
             }
             catch (final ForeignStoreException ex)
             {
-                throw ex;
+                final MarketRecord listed = list.local().get(market.marketId);
+                if (null == listed || !listed.isConflicting())
+                {
+                    throw ex;
+                }
+
+                market.onFailure(ex); // This cluster has created it twice, which must not end the backup of the others.
+                return true;
             }
             catch (final IOException ex)
             {

@@ -1,22 +1,23 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
-
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.Rebuild;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.StorePoints;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
 import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -27,12 +28,12 @@ final class ColdWriter implements AutoCloseable
     private static final int NAMED_MARKETS_MAX = 10;
 
     private final ColdContext context;
-    private final List<StoreRecoveryPoints> storePoints;
     private final PublishedFilesBackup filesBackup;
     private final SegmentStore checkStore;
-    /** Null without sharded stores. */
-    private final SegmentStore searchStore;
     private final List<SupervisedWorker> workers;
+    private volatile List<StoreRecoveryPoints> storePoints = List.of();
+    /** Null until there is a sharded store. */
+    private volatile SegmentStore searchStore;
 
     /**
      * Creates the workers without starting them.
@@ -40,7 +41,7 @@ final class ColdWriter implements AutoCloseable
      * @param store the object store used for uploads; the caller closes it.
      */
     ColdWriter(
-        final FilesConfig config,
+        final Supplier<FilesConfig> current,
         final BackedUpNode node,
         final String driverDirectory,
         final SegmentStore store,
@@ -48,23 +49,33 @@ final class ColdWriter implements AutoCloseable
         final PublishedFilesBackup filesBackup,
         final System.Logger log)
     {
+        final FilesConfig config = current.get();
         IoUtil.delete(new FilesDirectory(config.directory()).spools().toFile(), true);
         context = new ColdContext(
-            config, node, driverDirectory, rateLimiter, new BackupState(), Loggers.prefixed("cold tier: ", log));
-        storePoints = node.stores().stream().map((each) -> new StoreRecoveryPoints(each, config.cold().intervalNs())).toList();
+            config, node, driverDirectory, rateLimiter, new BackupState(), Loggers.prefixed("cold tier: ", log), current);
         this.filesBackup = filesBackup;
         checkStore = config.coldTier().open();
-        // With the limiter of the uploads, reading the snapshots after a restart would delay those.
-        searchStore = storePoints.isEmpty() ? null :
-            new ThrottledStore(config.coldTier().open(), new RateLimiter(config.bytesPerSecond()));
-        workers = new ArrayList<>(List.of(
+        setStores(node.stores());
+        workers = List.of(
             new SupervisedWorker("cold tier", new ColdUploadSession(context, store), log),
             new SupervisedWorker("cold tier check", new ColdCheckSession(context, checkStore), log),
-            new SupervisedWorker("cold tier status", this::publish, log)));
-        if (null != searchStore)
+            new SupervisedWorker("cold tier status", this::publish, log),
+            new SupervisedWorker("cold tier store points", this::findStorePoints, log));
+    }
+
+    /** Sets the sharded stores. One whose markets are unchanged keeps the point that has been found. */
+    void setStores(final List<StorePoints> stores)
+    {
+        final FilesConfig config = context.config();
+        if (null == searchStore && !stores.isEmpty())
         {
-            workers.add(new SupervisedWorker("cold tier store points", this::findStorePoints, log));
+            // With the limiter of the uploads, reading the snapshots after a restart would delay those.
+            searchStore = new ThrottledStore(config.coldTier().open(), new RateLimiter(config.bytesPerSecond()));
         }
+
+        final List<StoreRecoveryPoints> known = storePoints;
+        storePoints = stores.stream().map((store) -> known.stream().filter((old) -> old.markets().equals(store.markets()))
+            .findFirst().orElseGet(() -> new StoreRecoveryPoints(store, config.cold().intervalNs()))).toList();
     }
 
     /** Returns the workers. The caller starts and stops them. */
@@ -125,18 +136,26 @@ final class ColdWriter implements AutoCloseable
     private synchronized void write(final boolean isRunning) throws IOException
     {
         final long nowMs = System.currentTimeMillis();
-        final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, nodeStatus());
+        final Map<String, BackedUpNode.MarketStatus> node = nodeStatus();
+        final boolean isComplete = null != node && context.state().problem.isEmpty() &&
+            (!node.isEmpty() || context.state().markets.isEmpty());
+        final Map<String, RecoveryPoint> points = context.state().recoveryPoints(nowMs, null == node ? Map.of() : node);
+        if (isComplete)
+        {
+            context.state().addUnseen(points, node.keySet(), nowMs);
+        }
+
         points.computeIfPresent(context.config().market(), (name, point) -> withFiles(point, filesBackup.status()));
         storePoints.forEach((store) -> store.holdBack(points));
         if (Files.isDirectory(context.node().directory().resolve(Rebuild.JOURNAL)))
         {
             new ColdTierStatus(nowMs, TimeUnit.NANOSECONDS.toMillis(context.config().cold().intervalNs()), isRunning,
-                context.state().problem, points).write(context.node().directory());
+                context.state().problem, points, isComplete).write(context.node().directory());
         }
     }
 
     /**
-     * Returns the node's status by market, or an empty map if it is unavailable. In that case everything that the uploader has
+     * Returns the node's status by market, or null if it is unavailable. In that case everything that the uploader has
      * not read counts as pending.
      */
     private Map<String, BackedUpNode.MarketStatus> nodeStatus()
@@ -147,7 +166,7 @@ final class ColdWriter implements AutoCloseable
         }
         catch (final RuntimeException ignore)
         {
-            return Map.of(); // The uploader also reads the status, and reports the failure.
+            return null; // The uploader also reads the status, and reports the failure.
         }
     }
 

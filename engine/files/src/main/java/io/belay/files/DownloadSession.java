@@ -1,13 +1,5 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.security.SecureRandom;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
 import io.belay.fanout.ReadPosition;
@@ -20,6 +12,15 @@ import io.belay.files.pull.DownloadCounter;
 import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
+
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -38,6 +39,7 @@ final class DownloadSession implements SupervisedWorker.Session
     private static final long SWEEP_NS = TimeUnit.HOURS.toNanos(1);
 
     private final FilesConfig config;
+    private final Supplier<FilesConfig> current;
     private final BackedUpNode node;
     private final String driverDirectory;
     private final PublishedFilesBackup backup;
@@ -64,13 +66,14 @@ final class DownloadSession implements SupervisedWorker.Session
      * @param backup receives the list of published files.
      */
     DownloadSession(
-        final FilesConfig config,
+        final Supplier<FilesConfig> current,
         final BackedUpNode node,
         final String driverDirectory,
         final RateLimiter rateLimiter,
         final PublishedFilesBackup backup)
     {
-        this.config = config;
+        this.current = current;
+        config = current.get();
         this.node = node;
         this.backup = backup;
         this.driverDirectory = driverDirectory;
@@ -129,7 +132,7 @@ final class DownloadSession implements SupervisedWorker.Session
             .positions(Map.of(config.market(), isRetired ? ReadPosition.BEGINNING : known.position()));
         try (BelayReader reader = BelayReader.connect(context);
             PeerStreams streams = new PeerStreams(driverDirectory, (error) -> worker.logger().log(WARNING, error.getMessage()));
-            PeerConnections peerConnections = new PeerConnections(config, streams, worker.logger());
+            PeerConnections peerConnections = new PeerConnections(current.get(), streams, worker.logger());
             ColdFileSource cold = null == config.downloadFrom() ? null :
                 new ColdFileSource(config.downloadFrom()::open, fileStore);
             FileDownloader newDownloader = new FileDownloader(known.manifest, fileStore, config.name(),
@@ -182,7 +185,7 @@ final class DownloadSession implements SupervisedWorker.Session
         lastFrameNs = stateDueNs;
         long restorePauseNs = PEER_DISCOVERY_NS;
         long restoreDueNs = stateDueNs + restorePauseNs;
-        while (!worker.isStopping())
+        while (!worker.isStopping() && peerConnections.hasAddressesOf(current.get()))
         {
             final long nowNs = System.nanoTime();
             peerConnections.doWork(nowNs);

@@ -1,10 +1,6 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-
+import io.belay.files.internal.StorePoints;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
 import io.belay.files.store.SegmentStore;
@@ -13,6 +9,12 @@ import io.belay.support.api.Internal;
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.lock.LivenessLocks;
 import org.agrona.CloseHelper;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * The threads of {@code belay files run}, which write the cold tier, download published files, and serve files to peers. No
@@ -27,6 +29,7 @@ public final class FilesProcess implements AutoCloseable
     private final LivenessLocks.LockedFile lock;
     private final SegmentStore store;
     private final PublishedFilesBackup filesBackup = new PublishedFilesBackup();
+    private final AtomicReference<FilesConfig> current = new AtomicReference<>();
     private ColdWriter coldWriter;
 
     /**
@@ -42,6 +45,7 @@ public final class FilesProcess implements AutoCloseable
         final System.Logger log)
         throws IOException
     {
+        current.set(config);
         lock = new FilesDirectory(config.directory()).lock();
         store = null == config.coldTier() ? null : config.coldTier().open();
         try
@@ -64,7 +68,7 @@ public final class FilesProcess implements AutoCloseable
         final RateLimiter rateLimiter = new RateLimiter(config.bytesPerSecond());
         if (null != store && null != node)
         {
-            coldWriter = new ColdWriter(config, node, driverDirectory, store, rateLimiter, filesBackup, log);
+            coldWriter = new ColdWriter(current::get, node, driverDirectory, store, rateLimiter, filesBackup, log);
             workers.addAll(coldWriter.workers());
             workers.add(new SupervisedWorker("journal repair", new NodeRepairSession(config.coldTier(), node), log));
         }
@@ -72,7 +76,7 @@ public final class FilesProcess implements AutoCloseable
         if (!config.market().isEmpty())
         {
             workers.add(new SupervisedWorker("puller",
-                new DownloadSession(config, node, driverDirectory, rateLimiter, filesBackup), log));
+                new DownloadSession(current::get, node, driverDirectory, rateLimiter, filesBackup), log));
         }
 
         if (null != coldWriter && !config.market().isEmpty())
@@ -95,6 +99,16 @@ public final class FilesProcess implements AutoCloseable
         throws IOException
     {
         this(config, node, driverDirectory, Loggers.to(log));
+    }
+
+    /** Applies the retention and the peers' addresses of a reloaded configuration, and its sharded stores. */
+    public void reload(final FilesConfig config, final List<StorePoints> stores)
+    {
+        current.set(config);
+        if (null != coldWriter)
+        {
+            coldWriter.setStores(stores);
+        }
     }
 
     /**

@@ -1,14 +1,17 @@
 package io.belay.files;
 
-import java.io.IOException;
-
 import io.belay.fanout.ReadPosition;
+import io.belay.files.cold.ColdConfig;
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.UploadProgress;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+
+import java.io.IOException;
 
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
@@ -20,9 +23,11 @@ import static java.lang.System.Logger.Level.WARNING;
 final class MarketUpload implements AutoCloseable
 {
     final String name;
-    private final ColdTarget target;
+    final long marketId;
     private final BackupState.Market state;
     private final System.Logger log;
+    private ColdTarget target;
+    private boolean isClosedMarket;
     /** The writer, or null until the market's objects have been listed. */
     private ColdMarketWriter writer;
     private boolean isReading;
@@ -35,9 +40,52 @@ final class MarketUpload implements AutoCloseable
     MarketUpload(final String name, final ColdTarget target, final BackupState.Market state, final System.Logger log)
     {
         this.name = name;
+        marketId = MarketId.of(name);
         this.target = target;
         this.state = state;
         this.log = log;
+    }
+
+    /** A change of the settings takes a new writer, which also prunes what they no longer retain. */
+    void configure(final ColdConfig config)
+    {
+        if (!config.equals(target.config()))
+        {
+            target = target.with(config);
+            close();
+        }
+    }
+
+    boolean isPlainStream()
+    {
+        return target.config().plainStreams().contains(name);
+    }
+
+    void follow(final MarketListUpload list)
+    {
+        final MarketRecord listed = list.local().get(marketId);
+        isClosedMarket = null != listed && !listed.isOpen();
+        state.isDeletedInColdTier = list.isDeletedInColdTier(marketId);
+    }
+
+    /** Returns whether frames of a closed market wait for their upload, and so delay its deletion. */
+    boolean hasFinalFrames()
+    {
+        return isClosedMarket && writer.position().txid() > state.progress.txid();
+    }
+
+    /** Accepts a new market's entries from the current reader. Without a history, resuming does no I/O. */
+    void startNew()
+    {
+        try
+        {
+            resume(null);
+            startReading();
+        }
+        catch (final IOException ex)
+        {
+            onFailure(ex);
+        }
     }
 
     boolean isResumed()

@@ -27,6 +27,7 @@ final class PeerConnections implements Supplier<List<Peer>>, AutoCloseable
 
     private final PeerStreams streams;
     private final System.Logger errorLog;
+    private final Map<String, String> addresses;
     private final Map<String, String> unconnected;
     private final Set<String> loggedPeers = new HashSet<>();
     private final List<Peer> peers = new ArrayList<>();
@@ -36,8 +37,14 @@ final class PeerConnections implements Supplier<List<Peer>>, AutoCloseable
     {
         this.streams = streams;
         this.errorLog = errorLog;
+        addresses = config.addresses();
         unconnected = new TreeMap<>(config.addresses());
         unconnected.remove(config.name());
+    }
+
+    boolean hasAddressesOf(final FilesConfig config)
+    {
+        return addresses.equals(config.addresses());
     }
 
     void doWork(final long nowNs)

@@ -102,4 +102,9 @@ final class StoreRecoveryPoints
             LongStream.of(own.pendingSinceMs(), point.pendingSinceMs(), uncoveredMs).filter((ms) -> ms > 0).min().orElse(0),
             !own.reason().isEmpty() ? own.reason() : problem.isEmpty() ? point.reason() : problem);
     }
+
+    List<String> markets()
+    {
+        return store.markets();
+    }
 }

@@ -114,7 +114,7 @@ public record NodeBackups(boolean hasStatusFile, Map<String, MarketBackup> marke
                 (status.writtenMs() > nowMs ? ", which is in the future" : "") + "; check that it runs" + remedy);
         }
 
-        final RecoveryPoint missing = RecoveryPoint.unknown(
+        final RecoveryPoint missing = status.isComplete() ? RecoveryPoint.ofNewMarket(status.writtenMs()) : RecoveryPoint.unknown(
             status.problem().isEmpty() ? "'belay files run' has not checked the market's cold tier yet" : status.problem());
 
         return (name) -> MarketBackup.of(status.markets().getOrDefault(name, missing), status.intervalMs(), nowMs);

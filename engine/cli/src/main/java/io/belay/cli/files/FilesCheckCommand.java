@@ -1,20 +1,5 @@
 package io.belay.cli.files;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesSettings;
@@ -22,6 +7,7 @@ import io.belay.cli.journal.output.Format;
 import io.belay.cli.journal.output.Progress;
 import io.belay.clock.Hlc;
 import io.belay.files.PublishedFilesCheck;
+import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
@@ -37,6 +23,8 @@ import io.belay.files.store.StoreUnavailableException;
 import io.belay.files.store.StoredObject;
 import io.belay.journal.HlcText;
 import io.belay.journal.Sha256;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
@@ -49,6 +37,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** {@code belay files check}: verifies a cold tier. The check is read-only, and needs no node. */
 @Command(
@@ -163,7 +166,15 @@ final class FilesCheckCommand implements Callable<Integer>
                 MarketId.of(market), markets.isEmpty() ? new MarketListing() : MarketListing.of(store, MarketId.of(market)));
         }
 
-        if (listings.isEmpty())
+        final ColdMarketList stored = new ColdMarketList(store);
+        final MarketList list = stored.read();
+        stored.corrupt().forEach((object, description) -> printProblem("corrupt", "corrupt", "market-list", object, description));
+        if (markets.isEmpty())
+        {
+            applyMarketList(list, listings, names);
+        }
+
+        if (listings.isEmpty() && 0 == list.digest())
         {
             throw new IOException(store + " contains no market: use the location that is configured in belay.files.cold");
         }
@@ -176,6 +187,21 @@ final class FilesCheckCommand implements Callable<Integer>
         }
 
         progress.end();
+    }
+
+    /** As in a rebuild, a deleted market is skipped, and a created one that has no objects yet is not an error. */
+    private void applyMarketList(final MarketList list, final Map<Long, MarketListing> listings, final Map<Long, String> names)
+    {
+        listings.keySet().removeIf(list::isDeleted);
+        for (final MarketRecord market : list.markets())
+        {
+            names.put(market.marketId(), market.name());
+            if (market.hasPlacement() && !listings.containsKey(market.marketId()))
+            {
+                spec.commandLine().getErr().println("belay: WARNING market '" + market.name() + "' was created, but has no " +
+                    "objects: a rebuild would restore it empty. Unless it is new, see the log of 'belay files run'");
+            }
+        }
     }
 
     /**

@@ -1,15 +1,5 @@
 package io.belay.cli.files;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.Collection;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FatalErrors;
@@ -28,6 +18,7 @@ import io.belay.files.pull.Announcement;
 import io.belay.node.ConfigException;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.ConfigReloads;
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.ServiceManager;
 import io.belay.support.thread.Interrupts;
@@ -40,6 +31,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -81,6 +82,7 @@ public final class FilesCommand implements Callable<Integer>
     {
         private final BelayDriver driver;
         private final FilesProcess process;
+        private String reloadError = "";
 
         RunningProcess(final FilesSettings settings, final FilesConfig config, final System.Logger log) throws IOException
         {
@@ -98,6 +100,29 @@ public final class FilesCommand implements Callable<Integer>
             {
                 CloseHelper.quietClose(driver);
                 throw ex;
+            }
+        }
+
+        void follow(final ConfigReloads reloads, final System.Logger log)
+        {
+            try
+            {
+                final Settings next = reloads.poll();
+                if (null != next)
+                {
+                    final FilesSettings settings = new FilesSettings(next);
+                    process.reload(settings.withoutColdTier(), StorePointFinder.of(settings.shardedStores()));
+                    log.log(System.Logger.Level.INFO, "applied the reloaded configuration");
+                }
+                reloadError = "";
+            }
+            catch (final IOException | ConfigException ex)
+            {
+                if (!reloadError.equals(ex.toString()))
+                {
+                    log.log(WARNING, "WARNING the reloaded configuration is not applied: " + ex.getMessage());
+                }
+                reloadError = ex.toString();
             }
         }
 
@@ -135,6 +160,7 @@ public final class FilesCommand implements Callable<Integer>
             final Settings all = options.settings();
             ProcessLog.configure(all);
             final System.Logger log = ProcessLog.of(spec);
+            final ConfigReloads reloads = ConfigReloads.of(all);
             final FilesSettings settings = new FilesSettings(all);
             final FilesConfig config = settings.config();
             final PrintWriter out = spec.commandLine().getOut();
@@ -155,6 +181,7 @@ public final class FilesCommand implements Callable<Integer>
                 while (!gracefulStop.isRequested())
                 {
                     runningProcess.process.check();
+                    runningProcess.follow(reloads, log);
                     FatalErrors.requireRunning(runningProcess.driver);
                     LockSupport.parkNanos(10 * POLL_INTERVAL_NS);
                 }

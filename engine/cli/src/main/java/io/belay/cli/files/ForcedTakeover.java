@@ -1,13 +1,14 @@
 package io.belay.cli.files;
 
-import java.util.stream.Stream;
-
 import io.belay.files.cold.Rebuild;
 import io.belay.journal.Journal;
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.ForcedEpoch;
 import io.belay.wire.Epoch;
+
+import java.util.stream.Stream;
 
 /** Makes one node the owner of all rebuilt markets, for {@code rebuild --accept-loss} and {@code --rehearsal}. */
 final class ForcedTakeover implements Rebuild.Takeover
@@ -47,7 +48,7 @@ final class ForcedTakeover implements Rebuild.Takeover
 
     private String setting(final String market, final String suffix)
     {
-        return settings.text("belay.market." + market + '.' + suffix, settings.text("belay.market." + suffix, ""));
+        return settings.text(MarketSettings.keyOf(settings, market, suffix), "");
     }
 
     @Override

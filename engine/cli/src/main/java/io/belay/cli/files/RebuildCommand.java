@@ -1,5 +1,47 @@
 package io.belay.cli.files;
 
+import io.belay.cli.common.ChangeOptions;
+import io.belay.cli.common.ConfigOptions;
+import io.belay.cli.common.FilesSettings;
+import io.belay.cli.common.InconsistentStores;
+import io.belay.cli.common.UnreachableException;
+import io.belay.cli.journal.output.Format;
+import io.belay.cli.journal.output.Progress;
+import io.belay.driver.BelayDriver;
+import io.belay.files.PublishedFilesCheck;
+import io.belay.files.cold.ColdMarketList;
+import io.belay.files.cold.HistoryChoice;
+import io.belay.files.cold.PlannedMarket;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
+import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.RebuildPlan;
+import io.belay.files.peer.Peer;
+import io.belay.files.peer.PeerStore;
+import io.belay.files.peer.PeerStreams;
+import io.belay.files.pull.PublishedFileObjects;
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.store.RetryingStore;
+import io.belay.files.store.SegmentStore;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.tools.read.RangeBound;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
+import io.belay.node.cli.ExitCodes;
+import io.belay.node.config.FilesKeys;
+import io.belay.support.internal.log.Loggers;
+import io.belay.transport.DriverNodes;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
@@ -14,45 +56,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-
-import io.belay.cli.common.ChangeOptions;
-import io.belay.cli.common.ConfigOptions;
-import io.belay.cli.common.FilesSettings;
-import io.belay.cli.common.InconsistentStores;
-import io.belay.cli.common.UnreachableException;
-import io.belay.cli.journal.output.Format;
-import io.belay.cli.journal.output.Progress;
-import io.belay.driver.BelayDriver;
-import io.belay.files.PublishedFilesCheck;
-import io.belay.files.cold.HistoryChoice;
-import io.belay.files.cold.PlannedMarket;
-import io.belay.files.cold.Rebuild;
-import io.belay.files.cold.RebuildDirectory;
-import io.belay.files.cold.RebuildGoal;
-import io.belay.files.cold.RebuildPlan;
-import io.belay.files.peer.Peer;
-import io.belay.files.peer.PeerStore;
-import io.belay.files.peer.PeerStreams;
-import io.belay.files.pull.PublishedFileObjects;
-import io.belay.files.segment.CorruptObjectException;
-import io.belay.files.store.RetryingStore;
-import io.belay.files.store.SegmentStore;
-import io.belay.journal.tools.read.RangeBound;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
-import io.belay.node.cli.ExitCodes;
-import io.belay.node.config.FilesKeys;
-import io.belay.support.internal.log.Loggers;
-import io.belay.transport.DriverNodes;
-import io.belay.wire.Epoch;
-import org.agrona.concurrent.SystemNanoClock;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code belay rebuild}: restores markets from a cold tier into a new node directory. */
 @Command(
@@ -287,9 +290,18 @@ public final class RebuildCommand implements Callable<Integer>
     private int rebuild(final SegmentStore store) throws IOException
     {
         store.init();
+        final ColdMarketList stored = new ColdMarketList(store);
+        final MarketList list = stored.read();
+        if (!stored.corrupt().isEmpty())
+        {
+            stored.corrupt().values().forEach(report::warn);
+            return ExitCodes.CORRUPTION;
+        }
+
+        refuseDeleted(list);
         final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
             markets, excluded, configured, (market) -> valueFor(goals, market), (market) -> valueFor(choices, market)),
-            acceptsLoss || !stores.isEmpty());
+            acceptsLoss || !stores.isEmpty(), list);
         checkOptions(plan);
         if (stores.isEmpty() && plan.markets().size() > 1 && plan.refused().isEmpty())
         {
@@ -334,6 +346,18 @@ public final class RebuildCommand implements Callable<Integer>
         return ExitCodes.OK;
     }
 
+    private void refuseDeleted(final MarketList list) throws IOException
+    {
+        for (final String market : markets)
+        {
+            if (acceptsLoss && list.isDeleted(MarketId.of(market)))
+            {
+                throw new IOException("market '" + market + "' is deleted, and cannot be served again. To read its backup, " +
+                    "rebuild it without --accept-loss and --rehearsal");
+            }
+        }
+    }
+
     private void checkOptions(final RebuildPlan plan)
     {
         final Set<String> chosen = new TreeSet<>(plan.markets().keySet());
@@ -367,7 +391,7 @@ public final class RebuildCommand implements Callable<Integer>
             throw new IOException(plan + " may contain more markets. To rebuild only the planned ones, list them with --market");
         }
 
-        if (plan.markets().isEmpty())
+        if (plan.markets().isEmpty() && !hasOnlyList(plan))
         {
             final String to = toByMarket.get(ALL_OTHER_MARKETS);
             throw new IOException(plan + " contains no market" + (null == to ? "" : " that had entries by " + to) +
@@ -380,6 +404,12 @@ public final class RebuildCommand implements Callable<Integer>
             throw new IOException("none of these markets has an outranked history: omit --history, or choose an abandoned " +
                 "history with --history MARKET=EPOCH");
         }
+    }
+
+    /** A cluster whose markets are all deleted or empty still needs its tombstones. */
+    private static boolean hasOnlyList(final RebuildPlan plan)
+    {
+        return 0 != plan.marketList().digest() && plan.leftOut().isEmpty() && plan.createdLater().isEmpty();
     }
 
     /** A missing file is only a warning: another machine may still have it, and the markets do not depend on it. */

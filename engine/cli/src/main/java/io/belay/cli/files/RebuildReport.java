@@ -1,5 +1,22 @@
 package io.belay.cli.files;
 
+import io.belay.cli.common.FilesAction;
+import io.belay.files.cold.MarketPlan;
+import io.belay.files.cold.PlannedMarket;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
+import io.belay.files.cold.RebuildPlan;
+import io.belay.files.pull.Announcement;
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.journal.HlcText;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.kv.backup.StoreCut;
+import io.belay.support.text.Line;
+import io.belay.wire.MarketId;
+import picocli.CommandLine;
+
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Collection;
@@ -11,20 +28,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-
-import io.belay.cli.common.FilesAction;
-import io.belay.files.cold.MarketPlan;
-import io.belay.files.cold.PlannedMarket;
-import io.belay.files.cold.Rebuild;
-import io.belay.files.cold.RebuildDirectory;
-import io.belay.files.cold.RebuildPlan;
-import io.belay.files.pull.Announcement;
-import io.belay.files.segment.CorruptObjectException;
-import io.belay.files.segment.ObjectName;
-import io.belay.journal.HlcText;
-import io.belay.kv.backup.StoreCut;
-import io.belay.support.text.Line;
-import picocli.CommandLine;
 
 import static java.util.stream.Collectors.joining;
 
@@ -76,9 +79,29 @@ final class RebuildReport
                 "restart at txid 1, and 'belay files run' refuses to upload them here" : ""));
         final Set<String> unconfigured = new TreeSet<>(configured.isEmpty() ? Set.of() : plan.markets().keySet());
         configured.forEach(unconfigured::remove);
+        unconfigured.removeIf(plan::isCreated);
+        listedMarkets(plan, configured, acceptsLoss);
         warnAboutMarkets("belay.markets does not list ", acceptsLoss ? unconfigured : List.of(),
             ": a node serves only the markets that " +
             "are listed there");
+    }
+
+    private void listedMarkets(final RebuildPlan plan, final List<String> configured, final boolean acceptsLoss)
+    {
+        final MarketList list = plan.marketList();
+        warnAboutMarkets("WARNING the cold tier has no entries of these created markets, so they are restored empty: ",
+            plan.neverUploaded(), "");
+        warnAboutMarkets("these markets of belay.markets are deleted, and are not rebuilt: ", configured.stream()
+            .filter((name) -> list.isDeleted(MarketId.of(name)) && !plan.markets().containsKey(name)).toList(), "");
+        if (acceptsLoss)
+        {
+            warnAboutMarkets("these markets stay closed: ", list.markets().stream().filter((market) -> !market.isOpen())
+                .map(MarketRecord::name).filter(plan.markets()::containsKey).toList(), "");
+            warnAboutMarkets("WARNING these created markets will not exist: ", list.markets().stream()
+                .filter(MarketRecord::hasPlacement).map(MarketRecord::name)
+                .filter((name) -> plan.leftOut().contains(name) || plan.createdLater().contains(name)).toList(),
+                ". Do not create them again under the same names: 'belay files run' would refuse this cold tier");
+        }
     }
 
     private void warnAboutMarkets(final String before, final Collection<String> markets, final String after)
@@ -327,7 +350,8 @@ final class RebuildReport
         warn(null == takeover ?
             directory + " is only for reading. A node accepts appends only if its directory was rebuilt with --accept-loss or " +
             "--rehearsal" :
-            "start the node with id " + takeover.nodeId() + " and belay.dir=" + directory +
+            (results.isEmpty() ? "start a node with" : "start the node with id " + takeover.nodeId() + " and") +
+            " belay.dir=" + directory +
             ", and its standby on an empty directory");
         if (null != takeover && takeover.isRehearsal())
         {

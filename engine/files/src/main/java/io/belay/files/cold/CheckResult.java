@@ -16,6 +16,9 @@ import io.belay.wire.Epoch;
  */
 public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, boolean isComplete)
 {
+    public static final CheckResult UNCHECKED = unknown("not checked yet");
+    public static final CheckResult EMPTY = unknown("nothing has been uploaded yet");
+
     /**
      * Summarises a check.
      *
@@ -29,7 +32,7 @@ public record CheckResult(RecoveryPoint point, long endPosition, long endEpoch, 
         final ObjectName end = check.end();
         if (null == end)
         {
-            return 0 == before.storedPosition() ? unknown("nothing has been uploaded yet") :
+            return 0 == before.storedPosition() ? EMPTY :
                 new CheckResult(check.recoveryPoint(), 0, 0, false);
         }
 

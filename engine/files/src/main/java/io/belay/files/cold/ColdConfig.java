@@ -1,6 +1,7 @@
 package io.belay.files.cold;
 
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The settings for writing markets to a cold tier.
@@ -14,12 +15,26 @@ import java.util.Set;
  * @param keepMs           the period within which a market can be rebuilt to any point in time, however many snapshots that
  *                         requires; 0 for none.
  * @param plainStreams     the markets without snapshots, whose segments are deleted once they are older than {@code keepMs}.
+ * @param retentions       returns a market's retention, in place of the last three values; null if those apply to all markets.
  */
 public record ColdConfig(
-    int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs, Set<String> plainStreams)
+    int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs, Set<String> plainStreams,
+    Function<String, Retention> retentions)
 {
     /** The maximum number of entries in a segment, fixed by the storage format. */
     public static final int SEGMENT_POSITIONS = 65_536;
+
+    /** What the cold tier keeps of one market. */
+    public record Retention(int snapshotsKept, long keepMs, boolean isPlainStream)
+    {
+    }
+
+    /** Creates a configuration with the same retention for all markets. */
+    public ColdConfig(final int segmentPositions, final long segmentBytes, final long intervalNs, final int snapshotsKept,
+        final long keepMs, final Set<String> plainStreams)
+    {
+        this(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, plainStreams, null);
+    }
 
     /** Creates a configuration without plain streams. */
     public ColdConfig(
@@ -30,7 +45,22 @@ public record ColdConfig(
 
     public ColdConfig withPlainStreams(final Set<String> markets)
     {
-        return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, markets);
+        return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, markets, retentions);
+    }
+
+    public ColdConfig withRetentions(final Function<String, Retention> byMarket)
+    {
+        return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, plainStreams, byMarket);
+    }
+
+    /** Returns the configuration for one market's writer. Results are equal if the market's settings are. */
+    public ColdConfig forMarket(final String market)
+    {
+        final Retention own = null == retentions ?
+            new Retention(snapshotsKept, keepMs, plainStreams.contains(market)) : retentions.apply(market);
+
+        return new ColdConfig(segmentPositions, segmentBytes, intervalNs, own.snapshotsKept(), own.keepMs(),
+            own.isPlainStream() ? Set.of(market) : Set.of());
     }
 
     /** Returns a configuration with the segment boundaries of the storage format. */

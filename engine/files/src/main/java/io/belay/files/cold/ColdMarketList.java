@@ -40,6 +40,8 @@ public final class ColdMarketList
     private final Set<String> merged = new HashSet<>();
     private final Map<String, String> corrupt = new TreeMap<>();
     private MarketList list = new MarketList();
+    /** How many of the merged objects have been replaced. They remain if the object store refuses deletes. */
+    private int compacted;
 
     public ColdMarketList(final SegmentStore store)
     {
@@ -81,6 +83,7 @@ public final class ColdMarketList
         if (!Set.copyOf(names).containsAll(merged))
         {
             merged.clear();
+            compacted = 0;
             list = new MarketList();
         }
 
@@ -141,14 +144,14 @@ public final class ColdMarketList
     /** Replaces the objects that have been read with a single one, if there are many. */
     public void compact() throws IOException
     {
-        if (merged.size() > OBJECTS_MAX)
+        if (merged.size() > OBJECTS_MAX + compacted)
         {
             final List<String> replaced = new ArrayList<>(merged);
+            compacted = replaced.size();
             add(LongStream.of(list.ids()).mapToObj(list::get).toList());
             for (final String name : replaced)
             {
                 store.delete(name);
-                merged.remove(name);
             }
         }
     }

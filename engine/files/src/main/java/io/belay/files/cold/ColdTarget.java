@@ -22,6 +22,11 @@ import io.belay.files.store.SegmentStore;
 public record ColdTarget(ColdConfig config, SegmentStore store, Supplier<Spool> spools, NodeSnapshots snapshots,
     RateLimiter rateLimiter)
 {
+    public ColdTarget with(final ColdConfig other)
+    {
+        return new ColdTarget(other, store, spools, snapshots, rateLimiter);
+    }
+
     /**
      * Uploads a segment. If the object already exists, from the other node or from an attempt whose response was lost, its header
      * must be identical.

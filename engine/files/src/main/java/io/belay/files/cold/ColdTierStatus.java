@@ -23,9 +23,10 @@ import java.util.TreeMap;
  * @param isRunning  false in the file that the process writes when it stops.
  * @param problem    the reason why a market that is not in {@code markets} has no recovery point; may be empty.
  * @param markets    the recovery points by market name.
+ * @param isComplete whether uploads work and every market of the node is listed, so that any other is newer than the file.
  */
 public record ColdTierStatus(
-    long writtenMs, long intervalMs, boolean isRunning, String problem, Map<String, RecoveryPoint> markets)
+    long writtenMs, long intervalMs, boolean isRunning, String problem, Map<String, RecoveryPoint> markets, boolean isComplete)
 {
     /** The name of the file. */
     public static final String FILE = "cold-tier.status";
@@ -37,6 +38,13 @@ public record ColdTierStatus(
      * Reasons are shortened to this length, because a server's error message may be long and may be repeated for every market.
      */
     private static final int REASON_LENGTH_MAX = 600;
+
+    /** Creates a status that says nothing of other markets. */
+    public ColdTierStatus(final long writtenMs, final long intervalMs, final boolean isRunning, final String problem,
+        final Map<String, RecoveryPoint> markets)
+    {
+        this(writtenMs, intervalMs, isRunning, problem, markets, false);
+    }
 
     /**
      * Reads the status file in a node's directory.
@@ -95,7 +103,8 @@ public record ColdTierStatus(
         }
 
         return new ColdTierStatus(Long.parseLong(lines.getProperty("written")), Long.parseLong(lines.getProperty("interval")),
-            Boolean.parseBoolean(lines.getProperty("running")), lines.getProperty("problem", ""), markets);
+            Boolean.parseBoolean(lines.getProperty("running")), lines.getProperty("problem", ""), markets,
+            Boolean.parseBoolean(lines.getProperty("complete")));
     }
 
     private static RecoveryPoint parsePoint(final String line)
@@ -128,6 +137,7 @@ public record ColdTierStatus(
         lines.setProperty("written", Long.toString(writtenMs));
         lines.setProperty("interval", Long.toString(intervalMs));
         lines.setProperty("running", Boolean.toString(isRunning));
+        lines.setProperty("complete", Boolean.toString(isComplete));
         lines.setProperty("problem", shortened(problem));
         markets.forEach((name, point) -> lines.setProperty(MARKET + name, point.state() + " " + point.txid() + " " +
             point.timeMs() + " " + point.pendingSinceMs() + " " + shortened(point.reason())));

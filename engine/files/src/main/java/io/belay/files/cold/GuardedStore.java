@@ -1,5 +1,14 @@
 package io.belay.files.cold;
 
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.AccessRefusedException;
+import io.belay.files.store.Content;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoredObject;
+import io.belay.support.internal.log.Loggers;
+import io.belay.wire.MarketId;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -9,15 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-
-import io.belay.files.segment.CorruptObjectException;
-import io.belay.files.segment.ObjectName;
-import io.belay.files.store.AccessRefusedException;
-import io.belay.files.store.Content;
-import io.belay.files.store.SegmentStore;
-import io.belay.files.store.StoredObject;
-import io.belay.support.internal.log.Loggers;
-import io.belay.wire.MarketId;
+import java.util.function.Predicate;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -29,7 +30,7 @@ import static java.lang.System.Logger.Level.WARNING;
 public final class GuardedStore implements SegmentStore
 {
     private final SegmentStore store;
-    private final boolean mayDelete;
+    private final Predicate<String> mayDelete;
     private final Set<String> corrupt;
     private final System.Logger log;
     /** The market prefixes in which a delete has been refused since the last {@link #retryDeletes}. */
@@ -44,6 +45,13 @@ public final class GuardedStore implements SegmentStore
      *                replaced.
      */
     public GuardedStore(final SegmentStore store, final boolean mayDelete, final Set<String> corrupt, final System.Logger log)
+    {
+        this(store, (name) -> mayDelete, corrupt, log);
+    }
+
+    /** @param mayDelete tests the name of an object. */
+    public GuardedStore(
+        final SegmentStore store, final Predicate<String> mayDelete, final Set<String> corrupt, final System.Logger log)
     {
         this.store = store;
         this.mayDelete = mayDelete;
@@ -108,7 +116,7 @@ public final class GuardedStore implements SegmentStore
             return store.write(name, content);
         }
 
-        final boolean isDeleted = mayDelete && null == tryDelete(name);
+        final boolean isDeleted = mayDelete.test(name) && null == tryDelete(name);
         if (store.write(name, content) || isDeleted)
         {
             corrupt.remove(name);
@@ -133,7 +141,7 @@ public final class GuardedStore implements SegmentStore
     public void delete(final String name) throws IOException
     {
         final String marketPrefix = name.substring(0, name.indexOf('/'));
-        if (!mayDelete || refusedPrefixes.contains(marketPrefix))
+        if (!mayDelete.test(name) || refusedPrefixes.contains(marketPrefix))
         {
             return;
         }

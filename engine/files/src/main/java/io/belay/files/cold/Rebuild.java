@@ -1,22 +1,5 @@
 package io.belay.files.cold;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongUnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.SegmentHead;
 import io.belay.journal.ChronicleJournal;
@@ -33,6 +16,7 @@ import io.belay.journal.SnapshotFiles;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.internal.markets.MarketListFile;
 import io.belay.sbe.wal.Alone;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Epoch;
@@ -42,6 +26,23 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
@@ -155,6 +156,8 @@ public final class Rebuild
         }
 
         MarketNamesFile.save(directory.work(), rebuilt.keySet());
+        Files.deleteIfExists(directory.work().resolve(MarketListFile.FILE));
+        new MarketListFile(directory.work()).append(plan.restoredRecords());
         directory.publish();
 
         return rebuilt;

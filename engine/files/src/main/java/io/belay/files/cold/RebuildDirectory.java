@@ -1,5 +1,13 @@
 package io.belay.files.cold;
 
+import io.belay.files.store.Directories;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.MarketNamesFile;
+import io.belay.journal.SnapshotFiles;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.support.file.DurableFiles;
+import org.agrona.IoUtil;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,13 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-
-import io.belay.files.store.Directories;
-import io.belay.journal.JournalFiles;
-import io.belay.journal.MarketNamesFile;
-import io.belay.journal.SnapshotFiles;
-import io.belay.support.file.DurableFiles;
-import org.agrona.IoUtil;
 
 /**
  * The data directory of a node that is being rebuilt. A rebuild writes to a hidden subdirectory, and moves the journal out of it
@@ -23,7 +24,7 @@ public final class RebuildDirectory
 {
     private static final String WORK = ".rebuilding";
     /** The files that a rebuild moves into place before the journal. */
-    private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, MarketNamesFile.FILE);
+    private static final List<String> MOVED_FIRST = List.of(SnapshotFiles.FOLDER, MarketNamesFile.FILE, MarketListFile.FILE);
 
     private final Path directory;
     private final Path work;

@@ -1,33 +1,41 @@
 package io.belay.files.cold;
 
+import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
+import io.belay.files.store.SegmentStore;
+import io.belay.files.store.StoreUnavailableException;
+import io.belay.files.store.StoredObject;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.wire.MarketId;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.belay.files.segment.CorruptObjectException;
-import io.belay.files.segment.ObjectName;
-import io.belay.files.store.SegmentStore;
-import io.belay.files.store.StoreUnavailableException;
-import io.belay.files.store.StoredObject;
-import io.belay.wire.MarketId;
 
 /**
  * Describes what a rebuild would do with each market that is stored, configured or named. Each such market is in exactly one
- * group: planned, failed, created after the requested time, or left out on request. Creating the plan modifies nothing.
+ * group: planned, failed, created after the requested time, never uploaded, deleted, or left out on request.
+ * Creating the plan modifies nothing.
  */
 public final class RebuildPlan
 {
     private final SegmentStore store;
     private final Request request;
+    private final MarketList marketList;
+    private final Set<Long> namedIds;
+    private final SortedSet<String> neverUploaded = new TreeSet<>();
     private final Map<Long, List<ObjectName>> listing = new HashMap<>();
     private final SortedMap<String, PlannedMarket> markets = new TreeMap<>();
     private final SortedMap<String, IOException> failures = new TreeMap<>();
@@ -68,6 +76,15 @@ public final class RebuildPlan
      */
     public RebuildPlan(final SegmentStore store, final Request request, final boolean findsLeftOut) throws IOException
     {
+        this(store, request, findsLeftOut, new MarketList());
+    }
+
+    /** Plans a rebuild that knows the stored market list. A deleted market is planned only if the request names it. */
+    public RebuildPlan(final SegmentStore store, final Request request, final boolean findsLeftOut, final MarketList marketList)
+        throws IOException
+    {
+        this.marketList = marketList;
+        namedIds = request.only.stream().map(MarketId::of).collect(Collectors.toSet());
         this.store = store;
         this.request = request;
         if (request.only.isEmpty() || findsLeftOut)
@@ -109,7 +126,7 @@ public final class RebuildPlan
             for (final StoredObject object : store.list("", ""))
             {
                 final ObjectName name = ObjectName.parse(object.name());
-                if (null != name)
+                if (null != name && !isSkipped(name.marketId()))
                 {
                     listing.computeIfAbsent(name.marketId(), (id) -> new ArrayList<>()).add(name);
                     lastWriteMs = Math.max(lastWriteMs, object.modifiedMs());
@@ -124,7 +141,7 @@ public final class RebuildPlan
         }
         catch (final IOException ex)
         {
-            if (request.only.isEmpty() && request.configured.isEmpty())
+            if (request.only.isEmpty() && request.configured.isEmpty() && marketList.markets().isEmpty())
             {
                 throw new IOException(ex.getMessage() + ". To rebuild the readable markets, name them with --market", ex);
             }
@@ -137,6 +154,9 @@ public final class RebuildPlan
     {
         final Map<Long, String> names = new HashMap<>();
         Stream.of(request.only, request.configured).flatMap(List::stream).forEach((name) -> names.put(MarketId.of(name), name));
+        names.keySet().removeIf(this::isSkipped);
+        marketList.markets().stream().filter((market) -> market.hasPlacement() || listing.containsKey(market.marketId()))
+            .forEach((market) -> names.put(market.marketId(), market.name()));
         request.excluded.stream().filter((name) -> listing.containsKey(MarketId.of(name)))
             .forEach((name) -> names.put(MarketId.of(name), name));
         for (final Map.Entry<Long, List<ObjectName>> stored : listing.entrySet())
@@ -154,6 +174,11 @@ public final class RebuildPlan
         }
 
         return new TreeSet<>(names.values());
+    }
+
+    private boolean isSkipped(final long marketId)
+    {
+        return marketList.isDeleted(marketId) && !namedIds.contains(marketId);
     }
 
     private boolean isWanted(final String name)
@@ -185,6 +210,11 @@ public final class RebuildPlan
             }
 
             market.update(listing.getOrDefault(MarketId.of(name), List.of()));
+            if (isCreated(name) && listing.getOrDefault(MarketId.of(name), List.of()).isEmpty())
+            {
+                markets.remove(name);
+                neverUploaded.add(name);
+            }
         });
     }
 
@@ -274,6 +304,48 @@ public final class RebuildPlan
             .forEach((market) -> refused.add(market.name()));
 
         return refused;
+    }
+
+    public MarketList marketList()
+    {
+        return marketList;
+    }
+
+    /** Returns whether a command has created a market, so that it need not be configured. */
+    public boolean isCreated(final String market)
+    {
+        final MarketRecord listed = marketList.get(MarketId.of(market));
+
+        return null != listed && listed.hasPlacement();
+    }
+
+    /** Returns the created markets that have no objects. They are restored empty. */
+    public SortedSet<String> neverUploaded()
+    {
+        return neverUploaded;
+    }
+
+    /**
+     * Returns the market list of the rebuilt node. A created market that is not rebuilt loses its placement: the node would
+     * otherwise start it again at txid 1.
+     */
+    List<MarketRecord> restoredRecords()
+    {
+        final List<MarketRecord> records = new ArrayList<>();
+        for (final long marketId : marketList.ids())
+        {
+            final MarketRecord market = marketList.get(marketId);
+            if (markets.containsKey(market.name()) || neverUploaded.contains(market.name()))
+            {
+                records.add(market);
+            }
+            else if (!market.isOpen())
+            {
+                records.add(MarketRecord.advanced(marketId, market.name(), market.state(), market.originJournalId()));
+            }
+        }
+
+        return records;
     }
 
     /** Returns the markets that did not exist yet at the requested time. */

@@ -29,4 +29,10 @@ public record RecoveryPoint(State state, long txid, long timeMs, long pendingSin
     {
         return new RecoveryPoint(State.UNKNOWN, 0, 0, 0, reason);
     }
+
+    /** Returns the point of a market that is too new to have been uploaded. */
+    public static RecoveryPoint ofNewMarket(final long pendingSinceMs)
+    {
+        return new RecoveryPoint(State.OK, 0, 0, pendingSinceMs, "");
+    }
 }

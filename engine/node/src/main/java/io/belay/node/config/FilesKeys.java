@@ -1,13 +1,16 @@
 package io.belay.node.config;
 
+import io.belay.files.cold.ColdConfig;
+import io.belay.files.pull.DownloadConfig;
+import io.belay.node.MarketSettings;
+import io.belay.node.Settings;
+
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-
-import io.belay.files.cold.ColdConfig;
-import io.belay.files.pull.DownloadConfig;
-import io.belay.node.Settings;
 
 /**
  * Reads and validates the {@code belay.files.*} settings. A node also validates them, because it shares its configuration file
@@ -45,11 +48,7 @@ public final class FilesKeys
         market = settings.text(MARKET, "");
         from = settings.text(FROM, "");
         coldLocation = settings.text(COLD, "");
-        cold = ColdConfig.of(
-            settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
-            settings.count(PREFIX + "cold.snapshots", "2", 0, Integer.MAX_VALUE),
-            TimeUnit.NANOSECONDS.toMillis(settings.durationNs(PREFIX + "cold.keep", "0ns", 0, Long.MAX_VALUE)))
-            .withPlainStreams(StreamKeys.plainStreams(settings, market));
+        cold = readCold();
         bytesPerSecond = settings.sizeBytes(PREFIX + "rate", "32m", 0, Long.MAX_VALUE);
         settings.text(DIRECTORY, "");
         S3Settings.check(settings);
@@ -69,6 +68,29 @@ public final class FilesKeys
     public static void check(final Settings settings)
     {
         final FilesKeys unused = new FilesKeys(settings);
+    }
+
+    private ColdConfig readCold()
+    {
+        final ColdConfig common = ColdConfig.of(
+            settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
+            snapshotsKept(PREFIX + "cold.snapshots"), keepMs(PREFIX + "cold.keep"));
+        final Function<String, Integer> counts = MarketSettings.resolve(settings, "cold.snapshots", this::snapshotsKept);
+        final Function<String, Long> periods = MarketSettings.resolve(settings, "cold.keep", this::keepMs);
+        final Predicate<String> streams = MarketSettings.plainStreams(settings);
+
+        return common.withPlainStreams(StreamKeys.plainStreams(settings, market))
+            .withRetentions((each) -> new ColdConfig.Retention(counts.apply(each), periods.apply(each), streams.test(each)));
+    }
+
+    private int snapshotsKept(final String key)
+    {
+        return settings.count(key, "2", 0, Integer.MAX_VALUE);
+    }
+
+    private long keepMs(final String key)
+    {
+        return TimeUnit.NANOSECONDS.toMillis(settings.durationNs(key, "0ns", 0, Long.MAX_VALUE));
     }
 
     private void readAddress(final String node)
