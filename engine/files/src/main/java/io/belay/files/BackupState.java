@@ -23,7 +23,7 @@ final class BackupState
      */
     static final long UNREAD_MS_MIN = 5_000;
 
-    private static final RecoveryPoint DELETED = new RecoveryPoint(RecoveryPoint.State.BROKEN, 0, 0, 0, "the cold tier records " +
+    private static final RecoveryPoint DELETED = RecoveryPoint.unknown("the cold tier records " +
         "that this market is deleted, so a rebuild leaves it out. Connect this node to its cluster, or give a new cluster " +
         "its own belay.files.cold");
 

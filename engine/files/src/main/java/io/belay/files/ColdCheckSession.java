@@ -1,13 +1,7 @@
 package io.belay.files;
 
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-
 import io.belay.files.cold.CheckResult;
+import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.ForeignStoreException;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
@@ -18,6 +12,13 @@ import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.wire.MarketId;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
@@ -38,6 +39,7 @@ final class ColdCheckSession implements SupervisedWorker.Session
     private final BackupState state;
     private final SegmentStore store;
     private final ColdRepair repair;
+    private final ColdMarketList marketList;
     private final FilesDirectory directory;
     private final Map<String, LastCheck> lastChecks = new HashMap<>();
     /**
@@ -59,6 +61,7 @@ final class ColdCheckSession implements SupervisedWorker.Session
         this.store = store;
         state = context.state();
         directory = new FilesDirectory(context.config().directory());
+        marketList = new ColdMarketList(store);
         repair = new ColdRepair(context, context.guard(store));
     }
 
@@ -111,7 +114,13 @@ final class ColdCheckSession implements SupervisedWorker.Session
         try
         {
             final MarketCheck check = check(worker, name, market);
-            if (RecoveryPoint.State.CONFLICT != market.lastCheck.point().state() && repair.repair(worker, name, check, progress))
+            if (progress.storedPosition() > 0 && !market.lastCheck.isContinuedBy(progress) &&
+                marketList.read().isDeleted(MarketId.of(name)))
+            {
+                market.isDeletedInColdTier = true; // This node has missed the deletion, and must not undo a purge.
+            }
+            else if (RecoveryPoint.State.CONFLICT != market.lastCheck.point().state() &&
+                repair.repair(worker, name, check, progress))
             {
                 check(worker, name, market);
             }

@@ -246,13 +246,13 @@ final class ColdUploadSession implements SupervisedWorker.Session
     private boolean follow(final SupervisedWorker worker) throws IOException
     {
         final Map<String, ReadPosition> positions = new HashMap<>();
-        markets.forEach((name, market) -> positions.compute(name, (unused, none) -> market.startReading()));
+        markets.forEach((name, market) -> positions.put(name, market.startReading())); // Null: known, but read only live.
         final BelayReader.Context settings = context.reader().name(FilesConfig.readerName(config.name()))
             .positions(positions).liveOnly(true).wholeEntries(true)
             .shownPositions((name) -> markets.containsKey(name) ? markets.get(name).retentionPosition() : FIRST_ENTRY);
         try (BelayReader reader = BelayReader.connect(settings))
         {
-            // The reader skips the entries of a market that appeared just before it. Resuming that one replaces the reader.
+            // The reader may skip the entries of a market that appeared just before it. Resuming that one replaces the reader.
             reader.positions().keySet().stream().filter((name) -> !markets.containsKey(name) && !isDeleted(name)).toList()
                 .forEach((name) -> add(name, true));
             runPeriodicTasks();

@@ -65,7 +65,10 @@ final class MarketUpload implements AutoCloseable
     {
         final MarketRecord listed = list.local().get(marketId);
         isClosedMarket = null != listed && !listed.isOpen();
-        state.isDeletedInColdTier = list.isDeletedInColdTier(marketId);
+        if (list.isDeletedInColdTier(marketId))
+        {
+            state.isDeletedInColdTier = true;
+        }
     }
 
     /** Returns whether frames of a closed market wait for their upload, and so delay its deletion. */

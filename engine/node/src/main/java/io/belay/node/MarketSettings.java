@@ -1,5 +1,6 @@
 package io.belay.node;
 
+import io.belay.node.config.FilesKeys;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
@@ -36,6 +37,7 @@ public final class MarketSettings
 
     private final List<String> patterns;
     private final int marketsMax;
+    private final String filesMarket;
     private final Map<String, String> streamKeys;
     private final Map<String, Template> templates = new HashMap<>();
 
@@ -60,6 +62,7 @@ public final class MarketSettings
     MarketSettings(final List<MarketDefinition> markets)
     {
         patterns = List.of();
+        filesMarket = "";
         marketsMax = Math.max(MAX_DEFAULT, markets.size());
         streamKeys = Map.of(MarketKeys.ALL, "");
         markets.forEach((market) -> templates.put(market.name(), new Template(market, "")));
@@ -73,6 +76,7 @@ public final class MarketSettings
         final BiFunction<Settings, String, MarketDefinition> reader)
     {
         patterns = MarketKeys.dynamicPatterns(settings);
+        filesMarket = settings.text(FilesKeys.MARKET, "");
         final int limit = settings.count(MAX_KEY, Integer.toString(Math.max(MAX_DEFAULT, markets.size())), 1, MAX_LIMIT);
         marketsMax = Math.max(limit, markets.size());
         if (limit < marketsMax)
@@ -292,17 +296,27 @@ public final class MarketSettings
         return marketsMax;
     }
 
+    /**
+     * Returns the market in which files are published ({@code belay.files.market}).
+     *
+     * @return its name, or an empty string if there is none.
+     */
+    public String filesMarket()
+    {
+        return filesMarket;
+    }
+
     @Override
     public boolean equals(final Object other)
     {
         return other instanceof MarketSettings that && patterns.equals(that.patterns) && marketsMax == that.marketsMax &&
-            streamKeys.equals(that.streamKeys) && templates.equals(that.templates);
+            streamKeys.equals(that.streamKeys) && templates.equals(that.templates) && filesMarket.equals(that.filesMarket);
     }
 
     @Override
     public int hashCode()
     {
-        return Objects.hash(patterns, marketsMax, streamKeys, templates);
+        return Objects.hash(patterns, marketsMax, streamKeys, templates, filesMarket);
     }
 
     @Override

@@ -1,10 +1,18 @@
 package io.belay.files.cold;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.files.segment.ObjectName;
+import io.belay.journal.JournalFiles;
+import io.belay.journal.JournalReader;
+import io.belay.journal.MemoryJournal;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.support.internal.log.Loggers;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,15 +26,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.belay.files.segment.ObjectName;
-import io.belay.journal.JournalFiles;
-import io.belay.journal.JournalReader;
-import io.belay.journal.MemoryJournal;
-import io.belay.support.internal.log.Loggers;
-import io.belay.wire.Entry;
-import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A rebuild beside a writer that still runs. The command's other cases are in the node's {@code RebuildCommandTest}. */
 class RebuildTest extends ColdRig
@@ -184,5 +188,28 @@ class RebuildTest extends ColdRig
         {
             assertEquals(txid + 2, plan(new RebuildGoal(txid, RebuildGoal.ALL, false)).last().position());
         }
+    }
+
+    @Test
+    void shouldRestoreTheListWithoutRevivingOrRestartingAMarket() throws IOException
+    {
+        final MarketList list = new MarketList();
+        for (final String name : List.of("OPEN", "CLOSED", "DELETED", "EXCLUDED"))
+        {
+            list.merge(MarketRecord.created(name, 1, 2));
+            MarketHistoryFixture.of(name, 8).put(store, 1, 8);
+        }
+        list.merge(MarketRecord.created("EMPTY", 1, 2));
+        list.merge(MarketRecord.advanced(MarketId.of("CLOSED"), "CLOSED", MarketRecord.State.CLOSED, 0));
+        list.merge(MarketRecord.advanced(MarketId.of("DELETED"), "", MarketRecord.State.DELETED, 0));
+        final RebuildPlan plan = new RebuildPlan(store, new RebuildPlan.Request(
+            List.of(), List.of("EXCLUDED"), List.of("DELETED"), (market) -> ALL, (market) -> HistoryChoice.NONE), true, list);
+        run(plan);
+
+        assertEquals(List.of("CLOSED", "OPEN"), List.copyOf(plan.markets().keySet()));
+        final MarketList restored = MarketListFile.read(directory);
+        assertNull(restored.get(MarketId.of("EXCLUDED")));
+        Stream.of("OPEN", "CLOSED", "DELETED", "EMPTY").map(MarketId::of)
+            .forEach((id) -> assertEquals(list.get(id), restored.get(id)));
     }
 }
