@@ -1,10 +1,5 @@
 package io.belay.journal;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
-
 import io.belay.journal.chronicle.ClientsFileSchedule;
 import io.belay.journal.chronicle.CyclePreparer;
 import io.belay.journal.chronicle.CycleSealer;
@@ -30,10 +25,17 @@ import io.belay.support.api.PublicApi;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The on-disk {@link Journal}. {@link JournalFiles} describes its directory, and {@link Envelope} the header of each record.
@@ -134,6 +136,7 @@ public final class ChronicleJournal implements Journal
         sealer =
             new CycleSealer(catalog, clock.wall(), directBytes, opener.cache(), new ClientsFileSchedule(config), disk, listener);
         sealer.reportTo(opener.pool());
+        sealer.ignore(opener.isDeleted());
         housekeeping = new JournalHousekeeping(
             preparer,
             opener.pool(),
@@ -180,6 +183,24 @@ public final class ChronicleJournal implements Journal
         return open(config, clock, listener, new KernelDisk());
     }
 
+    /**
+     * Opens a journal like {@link #open(JournalConfig, EpochClock, JournalListener)}, without the state of deleted markets. New
+     * summaries omit these markets, so a deletion must be durable before the predicate reports it.
+     *
+     * @param config    the directory, size limits and write mode.
+     * @param clock     the wall clock.
+     * @param listener  notified of syncs, rolls, retention and failures.
+     * @param isDeleted tells whether a market is deleted. It must be thread-safe, must not block, and must stay true once it is.
+     * @return the open journal; the caller must close it.
+     * @see #forgetMarket
+     */
+    public static ChronicleJournal open(
+        final JournalConfig config, final EpochClock clock, final JournalListener listener, final LongPredicate isDeleted)
+    {
+        return open(config, MachineClock.of(clock), listener, new KernelDisk(), LongUnaryOperator.identity(),
+            (marketId) -> MarketId.NONE == marketId || isDeleted.test(marketId));
+    }
+
     static ChronicleJournal open(
         final JournalConfig config, final EpochClock clock, final JournalListener listener, final Disk disk)
     {
@@ -189,7 +210,7 @@ public final class ChronicleJournal implements Journal
     static ChronicleJournal open(
         final JournalConfig config, final MachineClock clock, final JournalListener listener, final Disk disk)
     {
-        return open(config, clock, listener, disk, LongUnaryOperator.identity());
+        return open(config, clock, listener, disk, LongUnaryOperator.identity(), (marketId) -> false);
     }
 
     private static ChronicleJournal open(
@@ -197,10 +218,12 @@ public final class ChronicleJournal implements Journal
         final MachineClock clock,
         final JournalListener listener,
         final Disk disk,
-        final LongUnaryOperator newId)
+        final LongUnaryOperator newId,
+        final LongPredicate isDeleted)
     {
         return JournalOpener.open(
-            config, clock, listener, disk, newId, (opener) -> new ChronicleJournal(config, clock, listener, disk, opener));
+            config, clock, listener, disk, newId, isDeleted,
+            (opener) -> new ChronicleJournal(config, clock, listener, disk, opener));
     }
 
     /**
@@ -214,7 +237,7 @@ public final class ChronicleJournal implements Journal
      */
     public static ChronicleJournal openWithId(final JournalConfig config, final EpochClock clock, final LongUnaryOperator newId)
     {
-        return open(config, MachineClock.of(clock), JournalListener.NONE, new KernelDisk(), newId);
+        return open(config, MachineClock.of(clock), JournalListener.NONE, new KernelDisk(), newId, (marketId) -> false);
     }
 
     @Override
@@ -506,6 +529,34 @@ public final class ChronicleJournal implements Journal
     public Markets markets()
     {
         return markets;
+    }
+
+    @Override
+    public void forgetMarket(final long marketId)
+    {
+        markets.remove(marketId);
+        catalog.forgetMarket(marketId);
+        sealer.onMarketDeleted();
+    }
+
+    /**
+     * Changes the retention limits. Blocks until housekeeping has finished its current step. Thread-safe.
+     *
+     * @param bytes the size limit of the journal in bytes, or 0 for no limit.
+     * @param ageMs the age limit of a sealed file in milliseconds, or 0 for no limit.
+     * @throws IllegalArgumentException if a limit is negative.
+     */
+    public void changeRetention(final long bytes, final long ageMs)
+    {
+        housekeeping.limit(config().withRetention(bytes, ageMs));
+    }
+
+    /**
+     * Returns the journal's configuration, with the current retention limits. Thread-safe.
+     */
+    public JournalConfig config()
+    {
+        return retention.limits();
     }
 
     @Override

@@ -89,14 +89,14 @@ final class EpochTrimmer
         }
     }
 
-    /** Returns false if the epoch has been superseded since the trim was proposed. */
+    /** Returns false if the epoch has been superseded, or the market deleted, since the trim was proposed. */
     private static boolean apply(final Trim trim, final Markets markets)
     {
-        final EpochChain chain = markets.get(trim.marketId).chain();
-        final int index = chain.indexOf(trim.epoch);
+        final MarketHistory history = markets.get(trim.marketId);
+        final int index = null == history ? -1 : history.chain().indexOf(trim.epoch);
         if (index > 0)
         {
-            chain.trimBefore(index);
+            history.chain().trimBefore(index);
         }
 
         return index > 0;

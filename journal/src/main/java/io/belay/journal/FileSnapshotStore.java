@@ -1,16 +1,5 @@
 package io.belay.journal;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.snapshot.FileSnapshotReader;
@@ -22,6 +11,18 @@ import io.belay.journal.snapshot.SnapshotName;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A {@link SnapshotStore} that keeps each snapshot in a file, with one directory per market. Thread-safe.
@@ -35,13 +36,16 @@ public final class FileSnapshotStore implements SnapshotStore
 {
     private static final Pattern MARKET_DIRECTORY_NAME = Pattern.compile("[0-9a-f]{16}");
 
-    private final SnapshotConfig config;
     private final Disk disk;
     private final ErrorHandler errorHandler;
     private final Map<Long, SnapshotDirectory> marketDirectories = new HashMap<>();
+    private final LongPredicate isDeleted;
+    private volatile SnapshotConfig config;
 
-    FileSnapshotStore(final SnapshotConfig config, final Disk disk, final ErrorHandler errorHandler)
+    private FileSnapshotStore(
+        final SnapshotConfig config, final Disk disk, final ErrorHandler errorHandler, final LongPredicate isDeleted)
     {
+        this.isDeleted = isDeleted;
         this.config = config;
         this.disk = disk;
         this.errorHandler = errorHandler;
@@ -62,16 +66,34 @@ public final class FileSnapshotStore implements SnapshotStore
         return open(config, new KernelDisk(), errorHandler);
     }
 
+    /**
+     * Opens a store like {@link #open(SnapshotConfig, ErrorHandler)}, and deletes what a crash has left of deleted markets.
+     *
+     * @param config       the directory and the retention settings.
+     * @param errorHandler notified of files that are corrupt, unreadable or cannot be deleted.
+     * @param isDeleted    tells whether a market is deleted. It must be thread-safe.
+     * @return the store, which refuses new snapshots of deleted markets with the reason {@code GONE}.
+     */
+    public static FileSnapshotStore open(
+        final SnapshotConfig config, final ErrorHandler errorHandler, final LongPredicate isDeleted)
+    {
+        return open(new FileSnapshotStore(config, new KernelDisk(), errorHandler, isDeleted));
+    }
+
     static FileSnapshotStore open(final SnapshotConfig config, final Disk disk, final ErrorHandler errorHandler)
     {
-        final FileSnapshotStore store = new FileSnapshotStore(config, disk, errorHandler);
+        return open(new FileSnapshotStore(config, disk, errorHandler, (marketId) -> false));
+    }
+
+    private static FileSnapshotStore open(final FileSnapshotStore store)
+    {
         try
         {
             store.load();
         }
         catch (final IOException ex)
         {
-            throw failed(config.directory(), ex);
+            throw failed(store.config.directory(), ex);
         }
 
         return store;
@@ -88,18 +110,60 @@ public final class FileSnapshotStore implements SnapshotStore
                 final String name = path.getFileName().toString();
                 if (MARKET_DIRECTORY_NAME.matcher(name).matches() && Files.isDirectory(path))
                 {
-                    marketDirectory(HexFormat.fromHexDigitsToLong(name)).load();
+                    load(HexFormat.fromHexDigitsToLong(name));
                 }
             }
         }
+    }
+
+    private void load(final long marketId) throws IOException
+    {
+        if (isDeleted.test(marketId))
+        {
+            removeMarket(marketId);
+        }
+        else
+        {
+            marketDirectory(marketId).load();
+        }
+    }
+
+    @Override
+    public void removeMarket(final long marketId)
+    {
+        final SnapshotDirectory directory = marketDirectory(marketId);
+        synchronized (marketDirectories)
+        {
+            marketDirectories.remove(marketId);
+        }
+        directory.delete();
+    }
+
+    /**
+     * Changes {@link SnapshotConfig#reserveBytes()} for the snapshots that begin from now on.
+     *
+     * @param bytes the disk space in bytes that snapshots must leave free for the journal.
+     * @throws IllegalArgumentException if the number is negative.
+     */
+    public void changeReserve(final long bytes)
+    {
+        final SnapshotConfig old = config;
+        config = new SnapshotConfig(old.directory(), old.keptCount(), bytes);
+    }
+
+    private SnapshotDirectory newDirectory(final long marketId)
+    {
+        return new SnapshotDirectory(
+            config.directory().toAbsolutePath().resolve(MarketId.toHex(marketId)), marketId, config, disk, errorHandler);
     }
 
     private SnapshotDirectory marketDirectory(final long marketId)
     {
         synchronized (marketDirectories)
         {
-            return marketDirectories.computeIfAbsent(marketId, (id) -> new SnapshotDirectory(
-                config.directory().toAbsolutePath().resolve(MarketId.toHex(id)), id, config, disk, errorHandler));
+            // A late call from another thread must not bring a removed market back.
+            return !marketDirectories.containsKey(marketId) && isDeleted.test(marketId) ?
+                newDirectory(marketId).markDeleted() : marketDirectories.computeIfAbsent(marketId, this::newDirectory);
         }
     }
 

@@ -1,11 +1,12 @@
 package io.belay.journal;
 
+import io.belay.support.api.Internal;
+
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
-
-import io.belay.support.api.Internal;
 
 /**
  * Keeps the objects that a market's messages touch next to each other in the heap. Not thread-safe.
@@ -23,6 +24,7 @@ public final class HeapLayout
     static final int ROWS_PER_REFRESH = 64;
 
     private final List<Source> sources = new ArrayList<>();
+    private final IdentityHashMap<Source, Integer> rows = new IdentityHashMap<>();
     private final Consumer<Object> collector = this::collect;
     private Object[] objects = new Object[ROW_LENGTH];
     private int refreshedRow;
@@ -45,8 +47,29 @@ public final class HeapLayout
             objects = Arrays.copyOf(objects, 2 * objects.length);
         }
 
+        rows.put(source, sources.size());
         sources.add(source);
         fill(sources.size() - 1);
+    }
+
+    /** Releases a market in constant time. The source must be the same object that was added; any other is ignored. */
+    public void remove(final Source source)
+    {
+        final Integer row = rows.remove(source);
+        if (null == row)
+        {
+            return;
+        }
+
+        final int lastRow = sources.size() - 1;
+        final Source moved = sources.remove(lastRow);
+        Arrays.fill(objects, lastRow * ROW_LENGTH, (lastRow + 1) * ROW_LENGTH, null);
+        if (row < lastRow)
+        {
+            sources.set(row, moved);
+            rows.put(moved, row);
+            fill(row);
+        }
     }
 
     /** Lists the next few markets again, to include new objects and release replaced ones. Allocates nothing. */

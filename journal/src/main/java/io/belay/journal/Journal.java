@@ -195,4 +195,14 @@ public interface Journal extends AutoCloseable
     default void onIdle()
     {
     }
+
+    /**
+     * Frees the state of a deleted market, of which no more entries will be appended. Its entries stay until retention deletes
+     * them. Does not block. Idempotent.
+     *
+     * @param marketId the market.
+     */
+    default void forgetMarket(final long marketId)
+    {
+    }
 }

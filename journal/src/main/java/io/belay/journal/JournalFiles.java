@@ -1,5 +1,16 @@
 package io.belay.journal;
 
+import io.belay.journal.cycle.CycleCatalog;
+import io.belay.journal.cycle.CycleReader;
+import io.belay.journal.cycle.JournalLock;
+import io.belay.journal.cycle.JournalPaths;
+import io.belay.journal.cycle.MarkerFile;
+import io.belay.journal.cycle.RetentionMarker;
+import io.belay.journal.cycle.SealedMarkets;
+import io.belay.journal.internal.markets.DeletedMarkets;
+import io.belay.support.api.PublicApi;
+import io.belay.support.internal.JdkAccess;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -8,16 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-
-import io.belay.journal.cycle.CycleCatalog;
-import io.belay.journal.cycle.CycleReader;
-import io.belay.journal.cycle.JournalLock;
-import io.belay.journal.cycle.JournalPaths;
-import io.belay.journal.cycle.MarkerFile;
-import io.belay.journal.cycle.RetentionMarker;
-import io.belay.journal.cycle.SealedMarkets;
-import io.belay.support.api.PublicApi;
-import io.belay.support.internal.JdkAccess;
 
 /**
  * Read-only access to the files of a journal, for tools and for readers in other processes. This class never writes, creates or
@@ -73,10 +74,12 @@ public final class JournalFiles
     private final Path directory;
     private final CycleCatalog catalog = new CycleCatalog();
     private final SummaryCache summaries = new SummaryCache();
+    private final DeletedMarkets deleted;
 
     private JournalFiles(final Path directory)
     {
         this.directory = directory;
+        deleted = new DeletedMarkets(directory);
     }
 
     /**
@@ -377,7 +380,7 @@ public final class JournalFiles
 
     /**
      * Rebuilds the state of each market from the newest summary and the entries after it. The deduplication tables are not
-     * restored, and must not be used.
+     * restored, and must not be used. Markets that the node has deleted are left out.
      *
      * @param markets an empty instance to fill.
      * @throws CorruptJournalException if an entry cannot be read; {@code markets} then reflects the entries before it.
@@ -418,7 +421,7 @@ public final class JournalFiles
             index--;
         }
 
-        final SealedMarkets sealed = index < 0 ? null : SealedMarkets.at(all, index);
+        final SealedMarkets sealed = index < 0 ? null : SealedMarkets.at(all, index, deletedMarkets());
         if (null != sealed && sealed.isDeduplicationIncomplete() && mayRetry)
         {
             refresh(); // A running writer deletes the tables of one file when it seals the next.
@@ -431,8 +434,21 @@ public final class JournalFiles
         return markets;
     }
 
+    private DeletedMarkets deletedMarkets()
+    {
+        try
+        {
+            return deleted.refresh();
+        }
+        catch (final IOException ex)
+        {
+            return deleted; // The other markets are still correct. The node and verification report the damaged list.
+        }
+    }
+
     private void replayFrom(final long first, final Markets markets)
     {
+        markets.ignoring(deletedMarkets()).removeDeleted();
         try (JournalReader reader = newReader(first))
         {
             int count = 1;

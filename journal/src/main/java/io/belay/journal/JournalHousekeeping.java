@@ -110,7 +110,8 @@ public final class JournalHousekeeping implements Agent
             final boolean isBusy = throttle.isWriterFaster();
 
             return (!isBusy && preparer.doWork(HousekeepingThrottle.SMALL_BYTES)) || sealingRetry.attempt(smallSealStep) ||
-                deletionRetry.attempt(deletionStep) || isBusy || pool.fill(durableSequence.getAsLong()) ? NOT_URGENT : 0;
+                deletionRetry.attempt(deletionStep) || sealer.pruneNext() || isBusy ||
+                pool.fill(durableSequence.getAsLong()) ? NOT_URGENT : 0;
         }
         catch (final JournalException ex)
         {
@@ -163,6 +164,17 @@ public final class JournalHousekeeping implements Agent
         final String reason = sealingRetry.errorMessage();
 
         return null == reason ? deletionRetry.errorMessage() : reason;
+    }
+
+    /** Applies new retention limits, after waiting for any step in progress. */
+    synchronized void limit(final JournalConfig config)
+    {
+        if (!isStopped)
+        {
+            retention.limit(config);
+            sealer.limit(config);
+            pool.limit(config.retentionBytes(), config.retentionAgeMs());
+        }
     }
 
     /** Stops housekeeping, after waiting for any step in progress. */

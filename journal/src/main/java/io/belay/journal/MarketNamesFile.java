@@ -1,5 +1,10 @@
 package io.belay.journal;
 
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.support.api.Internal;
+import io.belay.wire.MarketId;
+import io.belay.wire.MarketNames;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,10 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-
-import io.belay.support.api.Internal;
-import io.belay.wire.MarketId;
-import io.belay.wire.MarketNames;
 
 /**
  * The file that lists a node's market names, one per line. Tools need it because the journal stores only market ids.
@@ -47,7 +48,8 @@ public final class MarketNamesFile
     }
 
     /**
-     * Loads the names from the file next to a journal, skipping those that are already known or collide with a known name.
+     * Loads the names from this file and the market list next to a journal, including those of deleted markets. Skips names
+     * that are already known or collide with a known name.
      *
      * @param names            the registry to add to.
      * @param journalDirectory the directory of the node's journal.
@@ -60,6 +62,21 @@ public final class MarketNamesFile
             {
                 add(names, name);
             }
+        }
+
+        try
+        {
+            MarketListFile.nextTo(journalDirectory).poll((market) ->
+            {
+                if (!market.name().isEmpty() && null == names.name(market.marketId()))
+                {
+                    add(names, market.name());
+                }
+            });
+        }
+        catch (final IOException ignore)
+        {
+            // The remaining markets are displayed by their ids.
         }
     }
 

@@ -1,14 +1,15 @@
 package io.belay.journal;
 
-import java.util.Collection;
-import java.util.Collections;
-
 import io.belay.support.api.PublicApi;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.function.LongPredicate;
 
 /**
  * The {@link MarketHistory} of every market in a journal, derived by applying the journal's entries in order. Not thread-safe.
@@ -21,6 +22,41 @@ public final class Markets
 {
     private final Long2ObjectHashMap<MarketHistory> byId = new Long2ObjectHashMap<>();
     private final Crc32c crc = new Crc32c();
+    private LongPredicate isDeleted = (marketId) -> false;
+
+    /**
+     * Keeps entries from adding deleted markets. A market that is already known stays up to date.
+     *
+     * @param predicate tells whether a market is deleted. Once true for a market, it must stay true.
+     * @return this instance.
+     */
+    public Markets ignoring(final LongPredicate predicate)
+    {
+        isDeleted = predicate;
+
+        return this;
+    }
+
+    /**
+     * Removes the markets that {@link #ignoring} names. For a journal's own instance, use {@link Journal#forgetMarket} instead.
+     */
+    public void removeDeleted()
+    {
+        byId.values().removeIf((history) -> isDeleted.test(history.marketId()));
+    }
+
+    void remove(final long marketId)
+    {
+        byId.remove(marketId);
+    }
+
+    /** Like {@link #getOrCreate}, but returns null instead of adding a deleted market. */
+    private MarketHistory getUnlessIgnored(final long marketId)
+    {
+        final MarketHistory history = byId.get(marketId);
+
+        return null != history || isDeleted.test(marketId) ? history : getOrCreate(marketId);
+    }
 
     /**
      * Applies the journal's next entry to its market. Messages that are not entries of a market are ignored.
@@ -31,9 +67,10 @@ public final class Markets
     public void onEntry(final DirectBuffer buffer, final int offset)
     {
         final int templateId = Entry.templateId(buffer, offset);
-        if (Entry.isEntry(templateId))
+        final MarketHistory history = Entry.isEntry(templateId) ? getUnlessIgnored(Entry.marketId(buffer, offset)) : null;
+        if (null != history)
         {
-            getOrCreate(Entry.marketId(buffer, offset)).onEntry(templateId, buffer, offset);
+            history.onEntry(templateId, buffer, offset);
         }
     }
 
@@ -44,7 +81,11 @@ public final class Markets
      */
     public void onBatch(final FrameBatch batch)
     {
-        getOrCreate(Entry.marketId(batch.buffer(), batch.offset())).onBatch(batch);
+        final MarketHistory history = getUnlessIgnored(Entry.marketId(batch.buffer(), batch.offset()));
+        if (null != history)
+        {
+            history.onBatch(batch);
+        }
     }
 
     /**
@@ -77,7 +118,7 @@ public final class Markets
     }
 
     /**
-     * Returns the number of known markets, which never decreases.
+     * Returns the number of known markets, which decreases only when a deleted market is removed.
      */
     public int count()
     {

@@ -495,4 +495,10 @@ public final class MemoryJournal implements Journal
             buffer.wrap(0, 0);
         }
     }
+
+    @Override
+    public void forgetMarket(final long marketId)
+    {
+        markets.remove(marketId);
+    }
 }

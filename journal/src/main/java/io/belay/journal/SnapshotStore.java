@@ -110,4 +110,14 @@ public interface SnapshotStore
      * @return a receipt that the caller must close, or null if there is no partial download.
      */
     SnapshotReceipt resume(long marketId);
+
+    /**
+     * Deletes all snapshots of a deleted market, including partial, damaged and superseded ones. Open readers can continue, but
+     * open writers and receipts cannot commit. Idempotent.
+     *
+     * @param marketId the market.
+     */
+    default void removeMarket(final long marketId)
+    {
+    }
 }

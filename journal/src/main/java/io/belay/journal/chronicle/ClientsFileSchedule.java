@@ -11,14 +11,20 @@ public final class ClientsFileSchedule
     private static final long SMALL_BYTES = 1 << 20;
     private static final int JOURNAL_BYTES_PER_TABLE_BYTE = 10;
 
-    private final long replayBytesMax;
+    private long replayBytesMax;
     private long remainingBytes;
 
     /** Limits the replay to what recovery reads anyway, and to files that retention would not delete yet. */
     public ClientsFileSchedule(final JournalConfig config)
     {
+        limit(config);
+    }
+
+    void limit(final JournalConfig config)
+    {
         final long keptBytes = 0 == config.retentionBytes() ? Long.MAX_VALUE : config.retentionBytes() / 2;
         replayBytesMax = config.retentionAgeMs() > 0 ? 0 : Math.min(config.checkedBytes(), keptBytes);
+        remainingBytes = Math.min(remainingBytes, replayBytesMax);
     }
 
     /** Counts a finished cycle file, and returns whether the tables are to be written with its summary. */

@@ -1,17 +1,8 @@
 package io.belay.journal.chronicle;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.List;
-import java.util.function.Consumer;
-
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalFailedException;
 import io.belay.journal.JournalListener;
 import io.belay.journal.Markets;
@@ -21,10 +12,22 @@ import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.MissingEntry;
 import io.belay.journal.cycle.SealedMarkets;
+import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
 import org.agrona.concurrent.EpochClock;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Writes a summary for each finished cycle file, and the deduplication tables for some of them (see {@link ClientsFileSchedule}).
@@ -60,6 +63,10 @@ public final class CycleSealer implements AutoCloseable
     private volatile boolean isClientsRequested;
     private boolean isClientsDue;
     private boolean isClientsWritten;
+    private LongPredicate isDeleted = (marketId) -> false;
+    private volatile boolean hasDeletion;
+    /** The first sequence of the next file whose summary in memory may list a deleted market, or 0 if there is none. */
+    private long pruneSequence;
     /**
      * The state of the markets at the end of the last sealed cycle, from which the next cycle continues. Reloading it for each
      * file would create enough garbage, with 1,000 markets, to pause the process for about 100 ms.
@@ -92,6 +99,59 @@ public final class CycleSealer implements AutoCloseable
         afterFile = after;
 
         return this;
+    }
+
+    /** Sets the markets that new summaries omit. */
+    public void ignore(final LongPredicate predicate)
+    {
+        isDeleted = predicate;
+    }
+
+    /** Gives {@link #pruneNext} work. Thread-safe. */
+    public void onMarketDeleted()
+    {
+        hasDeletion = true;
+    }
+
+    /** Removes the deleted markets from the sealer's state or from one summary in memory. Returns false if there is no work. */
+    public boolean pruneNext()
+    {
+        if (0 != pruneSequence)
+        {
+            final CycleSummary summary = catalog.containing(Math.max(pruneSequence, catalog.firstSequence())).summary();
+            pruneSequence = null == summary ? 0 : summary.lastSequence() + 1;
+            if (null != summary && summary.markets().stream().anyMatch((market) -> isDeleted.test(market.marketId())))
+            {
+                catalog.seal(Summaries.without(summary, isDeleted));
+            }
+
+            return true;
+        }
+
+        if (!hasDeletion)
+        {
+            return false;
+        }
+
+        hasDeletion = false;
+        pruneSequence = 1;
+        pendingSummary = Summaries.without(pendingSummary, isDeleted);
+        if (null != walk)
+        {
+            walk.removeDeleted();
+        }
+        else if (null != sealedMarkets)
+        {
+            sealedMarkets.removeDeleted();
+        }
+
+        return true;
+    }
+
+    /** Applies new retention limits. */
+    public void limit(final JournalConfig config)
+    {
+        schedule.limit(config);
     }
 
     /** Sets the pool that is told which files may be reused. */
@@ -171,6 +231,7 @@ public final class CycleSealer implements AutoCloseable
         {
             if (walk.step(bytes))
             {
+                walk.removeDeleted();
                 afterFile.accept(walk.markets());
                 pendingSummary = walk.summary(clock.time());
                 if (walk.isReusable())
@@ -218,6 +279,7 @@ public final class CycleSealer implements AutoCloseable
         }
 
         walk = SealingWalk.open(path, directBytes, cache, cached, marketsBefore(cycles, index));
+        walk.ignore(isDeleted);
         walk.checkForReuse(null != pool && pool.isReusing());
         beforeFile.accept(walk.markets());
 
@@ -236,7 +298,7 @@ public final class CycleSealer implements AutoCloseable
         sealedMarkets = null;
         sealedCycle = SealedMarkets.NO_CYCLE;
 
-        return null == known ? SealedMarkets.at(cycles, index - 1).markets() : known;
+        return null == known ? SealedMarkets.at(cycles, index - 1, isDeleted).markets() : known;
     }
 
     /** Fsyncs the file. A failure is fatal, because the file holds acknowledged entries. */

@@ -1,15 +1,5 @@
 package io.belay.journal.chronicle;
 
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Function;
-import java.util.function.LongUnaryOperator;
-
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.JournalConfig;
@@ -35,6 +25,17 @@ import io.belay.support.internal.JdkAccess;
 import net.openhft.chronicle.core.OS;
 import org.agrona.CloseHelper;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
+
 /**
  * Opens a journal: takes the lock, scans and recovers the existing files, starts a new file, and writes the identity file of a
  * new journal.
@@ -45,6 +46,7 @@ public final class JournalOpener
     private final MachineClock clock;
     private final Disk disk;
     private final LongUnaryOperator newId;
+    private final LongPredicate isDeleted;
     private final JournalPaths paths;
     private final CycleCatalog catalog = new CycleCatalog();
     private JournalLock lock;
@@ -55,8 +57,11 @@ public final class JournalOpener
     private WriteCache cache;
     private long journalId;
 
-    private JournalOpener(final JournalConfig config, final MachineClock clock, final Disk disk, final LongUnaryOperator newId)
+    private JournalOpener(
+        final JournalConfig config, final MachineClock clock, final Disk disk, final LongUnaryOperator newId,
+        final LongPredicate isDeleted)
     {
+        this.isDeleted = isDeleted;
         this.newId = newId;
         this.config = config;
         this.clock = clock;
@@ -72,6 +77,7 @@ public final class JournalOpener
      * @param listener notified if deduplication state has been lost.
      * @param disk     disk that holds the journal.
      * @param newId    maps a random number to the id of a new journal.
+     * @param isDeleted tells whether a market is deleted.
      * @param factory    creates the journal from the opened parts. If it throws, the parts are closed.
      * @param <T>      type of the journal.
      * @return the journal.
@@ -82,6 +88,7 @@ public final class JournalOpener
         final JournalListener listener,
         final Disk disk,
         final LongUnaryOperator newId,
+        final LongPredicate isDeleted,
         final Function<JournalOpener, T> factory)
     {
         final JdkAccess access = JdkAccess.buffers().resolved("com.sun.nio.file.ExtendedOpenOption");
@@ -91,7 +98,7 @@ public final class JournalOpener
         }
 
         access.require();
-        final JournalOpener opener = new JournalOpener(config, clock, disk, newId);
+        final JournalOpener opener = new JournalOpener(config, clock, disk, newId, isDeleted);
         try
         {
             opener.disk.createDirectory(opener.paths.directory());
@@ -159,7 +166,7 @@ public final class JournalOpener
 
         final MarkerFile identity = MarkerFile.read(paths.identity());
         new CycleReplacement(paths, disk).recover();
-        scan = JournalScan.of(paths, config.checkedBytes());
+        scan = JournalScan.of(paths, config.checkedBytes(), isDeleted);
         final long fileBytes = CyclePreparer.fileBytes(config.cycleBytes(), config.blockBytes());
         final FilePool.Limits limits = new FilePool.Limits(config.cycleBytes(), fileBytes, config.entryBytesMax(),
             config.reserveBytes(), config.retentionBytes(), config.retentionAgeMs());
@@ -313,5 +320,10 @@ public final class JournalOpener
     public long lastSequence()
     {
         return scan.lastSequence();
+    }
+
+    public LongPredicate isDeleted()
+    {
+        return isDeleted;
     }
 }

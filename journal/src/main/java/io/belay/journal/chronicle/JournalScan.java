@@ -1,10 +1,5 @@
 package io.belay.journal.chronicle;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleDefect;
@@ -21,7 +16,14 @@ import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.MissingEntry;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
+import io.belay.journal.cycle.Summaries;
 import io.belay.wire.Entry;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Finds the longest valid prefix of a journal, and fails if data that was once fsynced is missing. Does not modify any file.
@@ -40,8 +42,9 @@ public final class JournalScan
     private final List<ScannedCycle> cycles = new ArrayList<>();
     private final List<Path> files;
     private final SealedFiles sealed;
+    private final LongPredicate isDeleted;
     private MissingEntry gap;
-    private Markets markets = new Markets();
+    private Markets markets;
     private int base = NO_BASE;
     private int clientsCycle = SealedMarkets.NO_CYCLE;
     private boolean isDeduplicationIncomplete;
@@ -51,8 +54,11 @@ public final class JournalScan
     private long nextSequence = 1;
 
     private JournalScan(
-        final JournalPaths paths, final List<Path> files, final SealedFiles sealed, final MarkerFile identity)
+        final JournalPaths paths, final List<Path> files, final SealedFiles sealed, final MarkerFile identity,
+        final LongPredicate isDeleted)
     {
+        this.isDeleted = isDeleted;
+        this.markets = new Markets().ignoring(isDeleted);
         this.paths = paths;
         this.files = files;
         this.sealed = sealed;
@@ -71,9 +77,14 @@ public final class JournalScan
      */
     public static JournalScan of(final JournalPaths paths, final long checkedBytes) throws IOException
     {
+        return of(paths, checkedBytes, (marketId) -> false);
+    }
+
+    static JournalScan of(final JournalPaths paths, final long checkedBytes, final LongPredicate isDeleted) throws IOException
+    {
         final List<Path> files = paths.cycleFiles();
         final JournalScan scan = new JournalScan(
-            paths, files, SealedFiles.of(files, checkedBytes), MarkerFile.read(paths.identity()));
+            paths, files, SealedFiles.of(files, checkedBytes), MarkerFile.read(paths.identity()), isDeleted);
         scan.run();
 
         return scan;
@@ -124,7 +135,8 @@ public final class JournalScan
             }
 
             final CycleSummary summary = CycleCatalog.share(
-                sealed.trustedSummary(index, file), cycles.isEmpty() ? null : cycles.get(cycles.size() - 1).summary());
+                Summaries.without(sealed.trustedSummary(index, file), isDeleted),
+                cycles.isEmpty() ? null : cycles.get(cycles.size() - 1).summary());
             if (null != summary)
             {
                 base = cycles.size();
@@ -286,7 +298,7 @@ public final class JournalScan
         if (NO_BASE != base)
         {
             final SealedMarkets sealedMarkets =
-                SealedMarkets.at(cycles.stream().map(cycle -> cycle.at(cycle.path())).toList(), base);
+                SealedMarkets.at(cycles.stream().map(cycle -> cycle.at(cycle.path())).toList(), base, isDeleted);
             markets = sealedMarkets.markets();
             clientsCycle = sealedMarkets.clientsCycle();
             isDeduplicationIncomplete = sealedMarkets.isDeduplicationIncomplete();

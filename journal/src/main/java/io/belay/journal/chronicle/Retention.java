@@ -30,13 +30,15 @@ public final class Retention
     private final CycleCatalog catalog;
     private final JournalPaths paths;
     private final long journalId;
-    private final long bytesMax;
-    private final SealedAges ages; // Null if there is no age limit.
+    private final MachineClock clock;
     private final RollSchedule rolls;
     private final CycleSizes sizes;
     private final RetentionReserve reserve;
     private final Disk disk;
     private final Collection<EntryHolder> holders = new CopyOnWriteArrayList<>();
+    private volatile JournalConfig limits;
+    private long bytesMax;
+    private SealedAges ages; // Null if there is no age limit.
     private FilePool pool; // Null if every retired file is deleted.
     private Cycle pendingDeletion;
     private volatile long dueSequence;
@@ -52,13 +54,41 @@ public final class Retention
         this.catalog = catalog;
         this.paths = paths;
         this.journalId = journalId;
-        this.bytesMax = config.retentionBytes();
+        this.clock = clock;
         this.disk = disk;
         sizes = new CycleSizes(config);
         reserve = new RetentionReserve(paths.directory());
+        rolls = new RollSchedule(clock.monotonic());
+        limit(config);
+    }
+
+    /** Applies the retention limits of a configuration. */
+    public void limit(final JournalConfig config)
+    {
         final long ageMaxMs = config.retentionAgeMs();
-        ages = 0 == ageMaxMs ? null : new SealedAges(clock, paths, disk, journalId, ageMaxMs);
-        rolls = new RollSchedule(clock.monotonic(), ageMaxMs);
+        if (0 == ageMaxMs)
+        {
+            stop();
+            ages = null;
+        }
+        else if (null == ages)
+        {
+            ages = new SealedAges(clock, paths, disk, journalId, ageMaxMs);
+        }
+        else
+        {
+            ages.limit(ageMaxMs);
+        }
+
+        rolls.limit(ageMaxMs);
+        bytesMax = config.retentionBytes();
+        limits = config;
+    }
+
+    /** Returns the configuration with the current limits. Thread-safe. */
+    public JournalConfig limits()
+    {
+        return limits;
     }
 
     /** Sets a pool that may take each retired file away, by renaming it, just before it would be deleted. */

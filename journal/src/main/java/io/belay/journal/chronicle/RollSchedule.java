@@ -2,6 +2,7 @@ package io.belay.journal.chronicle;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
+import io.belay.journal.cycle.Summaries;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.List;
@@ -16,7 +17,7 @@ final class RollSchedule
     private static final int ROLLS_PER_AGE_LIMIT = 4;
 
     private final NanoClock clock;
-    private final long intervalNs;
+    private long intervalNs;
 
     /** Files are identified by their first sequence. */
     private volatile long fileWithFrames;
@@ -24,9 +25,14 @@ final class RollSchedule
     private long timedFile;
     private long firstFrameNs;
 
-    RollSchedule(final NanoClock clock, final long ageMaxMs)
+    RollSchedule(final NanoClock clock)
     {
         this.clock = clock;
+    }
+
+    void limit(final long ageMaxMs)
+    {
+        dueFile = 0;
         intervalNs = TimeUnit.MILLISECONDS.toNanos(ageMaxMs) / ROLLS_PER_AGE_LIMIT;
     }
 
@@ -77,6 +83,6 @@ final class RollSchedule
             }
         }
 
-        return false;
+        return Summaries.unlistedEntries(summary) > 0; // The frames of deleted markets expire too.
     }
 }

@@ -36,7 +36,7 @@ final class SealedAges
     private final JournalPaths paths;
     private final Disk disk;
     private final long journalId;
-    private final long ageMaxNs;
+    private long ageMaxNs;
     private final List<AgeCheckpoint> checkpoints = new ArrayList<>(); // Oldest first.
     private boolean isLoaded;
     private boolean isWritten = true;
@@ -62,6 +62,12 @@ final class SealedAges
         this.paths = paths;
         this.disk = disk;
         this.journalId = journalId;
+        limit(ageMaxMs);
+    }
+
+    /** The checkpoints stay valid, because they never overstate an age. */
+    void limit(final long ageMaxMs)
+    {
         ageMaxNs = TimeUnit.MILLISECONDS.toNanos(ageMaxMs);
     }
 

@@ -1,10 +1,5 @@
 package io.belay.journal.chronicle;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-
 import io.belay.journal.CorruptJournalException;
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleDefect;
@@ -23,6 +18,12 @@ import io.belay.wire.Entry;
 import io.belay.wire.FrameBatch;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Reads a cycle file from start to end, one chunk at a time, and applies its entries to the markets' state from before that file.
@@ -43,6 +44,7 @@ final class SealingWalk implements AutoCloseable
     private int exhaustedLength;
     private int yieldedOffset;
     private boolean isReusable;
+    private LongPredicate isDeleted = (marketId) -> false;
 
     private SealingWalk(final CycleFile file, final WriteCache.CachedFile cached, final Markets markets)
     {
@@ -176,7 +178,25 @@ final class SealingWalk implements AutoCloseable
 
     private void count(final DirectBuffer buffer, final int offset, final int entries)
     {
-        statsByMarket.computeIfAbsent(Entry.marketId(buffer, offset), id -> new MarketStats()).onEntries(buffer, offset, entries);
+        final long marketId = Entry.marketId(buffer, offset);
+        if (statsByMarket.containsKey(marketId) || !isDeleted.test(marketId))
+        {
+            statsByMarket.computeIfAbsent(marketId, id -> new MarketStats()).onEntries(buffer, offset, entries);
+        }
+    }
+
+    /** Sets the markets that the summary omits. Call this before any step. */
+    void ignore(final LongPredicate predicate)
+    {
+        isDeleted = predicate;
+        markets.ignoring(predicate);
+    }
+
+    void removeDeleted()
+    {
+        // In this order, a market that is deleted in between cannot be summarized without its statistics.
+        statsByMarket.keySet().removeIf(isDeleted::test);
+        markets.removeDeleted();
     }
 
     /** Returns the offset that the walk has reached. */

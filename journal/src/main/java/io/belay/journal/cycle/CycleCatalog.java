@@ -155,6 +155,12 @@ public final class CycleCatalog
         recent.onAppend(markets, sequence, offset, length);
     }
 
+    /** Removes a market from the index of recent records. Called on the writer thread. */
+    public void forgetMarket(final long marketId)
+    {
+        recent.forgetMarket(marketId);
+    }
+
     /** Must be called before a file is replaced with one that may have its records at other offsets. */
     public synchronized void onReplacing(final CycleSummary summary)
     {

@@ -1,13 +1,14 @@
 package io.belay.journal.cycle;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Markets;
+import io.belay.wire.internal.MarketCounts;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
-
-import io.belay.journal.MarketHistory;
-import io.belay.journal.Markets;
 
 /**
  * A sparse index of the end of a journal, so that a replica that is only slightly behind is served without searching a file from
@@ -26,7 +27,8 @@ final class RecentRecords
     private final AtomicLongArray sequences = new AtomicLongArray(MARKS);
     private final AtomicLongArray offsets = new AtomicLongArray(MARKS);
     private final Map<Long, AtomicLongArray> positionsByMarket = new ConcurrentHashMap<>();
-    private final List<IndexedMarket> markets = new ArrayList<>();
+    private final Long2ObjectHashMap<IndexedMarket> markets = new Long2ObjectHashMap<>();
+    private final Collection<IndexedMarket> indexed = markets.values();
     private long bytesSinceMark;
     private long intervalBytes = INTERVAL_BYTES_MIN;
     /** The number of complete marks. The slot of the next one may be half written. */
@@ -44,7 +46,9 @@ final class RecentRecords
     /** Called before a record is written, and before it is applied to the markets. */
     void onAppend(final Markets current, final long sequence, final int offset, final int length)
     {
-        if (current.count() != markets.size())
+        // Only a mark needs the new markets. Searching many markets for each new one would take quadratic time.
+        if (current.count() != markets.size() &&
+            (bytesSinceMark >= intervalBytes || current.count() <= MarketCounts.FEW_MAX || current.count() > 2 * markets.size()))
         {
             addNewMarkets(current);
         }
@@ -62,15 +66,22 @@ final class RecentRecords
     {
         for (final MarketHistory history : current.all())
         {
-            if (!positionsByMarket.containsKey(history.marketId()))
+            if (!markets.containsKey(history.marketId()))
             {
                 final AtomicLongArray positions = new AtomicLongArray(MARKS);
                 positionsByMarket.put(history.marketId(), positions);
-                markets.add(new IndexedMarket(history, positions));
+                markets.put(history.marketId(), new IndexedMarket(history, positions));
             }
         }
 
         intervalBytes = Math.max(INTERVAL_BYTES_MIN, (long)markets.size() * INTERVAL_BYTES_PER_MARKET);
+    }
+
+    /** Must be called on the writer thread for each market that is removed. */
+    void forgetMarket(final long marketId)
+    {
+        markets.remove(marketId);
+        positionsByMarket.remove(marketId);
     }
 
     private void mark(final long sequence, final int offset)
@@ -79,9 +90,8 @@ final class RecentRecords
         final int slot = slot(number);
         sequences.lazySet(slot, sequence);
         offsets.lazySet(slot, offset);
-        for (int i = 0; i < markets.size(); i++)
+        for (final IndexedMarket market : indexed)
         {
-            final IndexedMarket market = markets.get(i);
             market.positions.lazySet(slot, market.history.lastPosition());
         }
 

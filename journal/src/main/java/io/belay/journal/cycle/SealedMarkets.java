@@ -1,8 +1,5 @@
 package io.belay.journal.cycle;
 
-import java.io.IOException;
-import java.util.List;
-
 import io.belay.journal.ClientWindows;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleCursor;
@@ -14,6 +11,10 @@ import io.belay.journal.Markets;
 import io.belay.wire.Entry;
 import io.belay.wire.Incarnation;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The state of the markets at the end of a sealed cycle: positions and txids from its summary, and deduplication tables from its
@@ -37,8 +38,14 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isDedupli
      */
     public static SealedMarkets at(final List<Cycle> cycles, final int index) throws IOException
     {
+        return at(cycles, index, (marketId) -> false);
+    }
+
+    /** Like {@link #at(List, int)}, but the result lacks the deleted markets, and ignores their later entries. */
+    public static SealedMarkets at(final List<Cycle> cycles, final int index, final LongPredicate isDeleted) throws IOException
+    {
         final CycleSummary summary = cycles.get(index).summary();
-        final Markets markets = new Markets();
+        final Markets markets = new Markets().ignoring(isDeleted);
         summary.restore(markets);
 
         int base = index;
@@ -50,7 +57,7 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isDedupli
         }
 
         final int clientsCycle = null == stored ? NO_CYCLE : cycles.get(base).cycle();
-        final Markets replayed = new Markets();
+        final Markets replayed = new Markets().ignoring(isDeleted);
         boolean isDeduplicationIncomplete = false;
         if (null != stored)
         {
@@ -76,6 +83,8 @@ public record SealedMarkets(Markets markets, int clientsCycle, boolean isDedupli
         {
             markets.getOrCreate(market.marketId()).clients(market.currentClients());
         }
+
+        markets.removeDeleted();
 
         return new SealedMarkets(markets, clientsCycle, isDeduplicationIncomplete);
     }

@@ -1,5 +1,16 @@
 package io.belay.journal.internal;
 
+import io.belay.journal.Cycle;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.MarketNamesFile;
+import io.belay.journal.Sha256;
+import io.belay.journal.cycle.CycleName;
+import io.belay.journal.cycle.Summaries;
+import io.belay.journal.cycle.internal.CycleReplacement;
+import io.belay.journal.internal.markets.DeletedMarkets;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -8,15 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-
-import io.belay.journal.Cycle;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.MarketNamesFile;
-import io.belay.journal.Sha256;
-import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.internal.CycleReplacement;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 
 /** One attempt to repair a cycle file. Any thread may offer entries; the other methods belong to the thread that created it. */
 final class CycleRepair implements PendingRepair, AutoCloseable
@@ -50,7 +52,8 @@ final class CycleRepair implements PendingRepair, AutoCloseable
     /** Plans the repair of a sealed file. The previous file's summary may be null. */
     static CycleRepair ofSealed(final JournalStorage storage, final CycleSummary previous, final Cycle cycle) throws IOException
     {
-        final RepairPlanner planner = RepairPlanner.of(previous, cycle.summary());
+        final DeletedMarkets deleted = new DeletedMarkets(storage.paths().directory()).refresh();
+        final RepairPlanner planner = RepairPlanner.of(previous, Summaries.without(cycle.summary(), deleted));
         final CycleRepair repair = new CycleRepair(storage, cycle, cycle.summary().lastSequence());
         try
         {

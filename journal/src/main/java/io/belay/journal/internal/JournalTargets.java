@@ -1,9 +1,5 @@
 package io.belay.journal.internal;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleFile;
 import io.belay.journal.cycle.ClientsFile;
@@ -13,6 +9,11 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.SealedMarkets;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.internal.markets.DeletedMarkets;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /** The files of an open journal that are scrubbed, each with the response to its damage. */
 final class JournalTargets
@@ -226,7 +227,7 @@ final class JournalTargets
                 catalog.all().stream().filter((each) -> each.firstSequence() <= cycle.firstSequence()).toList();
             if (1 == catalog.firstSequence() && (long)cycles.size() * journal.config().cycleBytes() <= REPLAY_BYTES_MAX)
             {
-                replayed = SealedMarkets.at(cycles, cycles.size() - 1);
+                replayed = SealedMarkets.at(cycles, cycles.size() - 1, new DeletedMarkets(storage.paths().directory()).refresh());
             }
 
             if (null != replayed && !replayed.isDeduplicationIncomplete())

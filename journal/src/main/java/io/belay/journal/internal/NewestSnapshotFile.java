@@ -1,15 +1,19 @@
 package io.belay.journal.internal;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-
 import io.belay.journal.StoredSnapshot;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.snapshot.SnapshotName;
 import io.belay.wire.MarketId;
 import org.agrona.ErrorHandler;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Records the name of each market's newest snapshot. If that snapshot is lost while the node is stopped, the market would
@@ -36,6 +40,27 @@ public record NewestSnapshotFile(Path journalDirectory, Path snapshotsDirectory,
         catch (final IOException ex)
         {
             onFailure(marketId, ex);
+        }
+    }
+
+    /** Removes the record of a deleted market. */
+    public void remove(final long marketId)
+    {
+        write(marketId, null);
+    }
+
+    /** Removes the records that a crash has left of deleted markets. */
+    public void removeDeleted(final LongPredicate isDeleted)
+    {
+        final Path directory = path(MarketId.NONE).getParent();
+        try (Stream<Path> files = Files.notExists(directory) ? Stream.empty() : Files.list(directory))
+        {
+            files.map((file) -> file.getFileName().toString()).filter((name) -> name.matches("[0-9a-f]{16}"))
+                .mapToLong(HexFormat::fromHexDigitsToLong).filter(isDeleted).forEach(this::remove);
+        }
+        catch (final IOException | UncheckedIOException ex)
+        {
+            errorHandler.onError(new IOException(directory + " cannot be listed: " + ex + ". Check the disk", ex));
         }
     }
 

@@ -1,15 +1,8 @@
 package io.belay.journal.internal;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
-import java.util.List;
-
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.Markets;
-import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.cycle.ClientsFile;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.JournalLock;
@@ -17,7 +10,15 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
+import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.disk.KernelDisk;
+import io.belay.journal.internal.markets.DeletedMarkets;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.INFO;
@@ -163,6 +164,7 @@ public final class OfflineRepair
             if (endSequence > cycle.firstSequence() && StoredCycles.read(cycle, (buffer, offset) -> {}) < endSequence)
             {
                 final RepairPlanner planner = new RepairPlanner(cycle.firstSequence(), endSequence - 1, before, null);
+                planner.ignore(new DeletedMarkets(paths.directory()).refresh());
                 try (CycleRepair repair = new CycleRepair(storage, cycle, endSequence - 1))
                 {
                     repair.read(planner);
@@ -263,7 +265,7 @@ public final class OfflineRepair
             if (null != cycle.summary() && ClientsFile.exists(cycle.path()) &&
                 null == ClientsFile.read(cycle.path(), cycle.summary()))
             {
-                final SealedMarkets replayed = SealedMarkets.at(cycles, i);
+                final SealedMarkets replayed = SealedMarkets.at(cycles, i, new DeletedMarkets(paths.directory()).refresh());
                 final String problem = CycleName.clients(cycle.path()) + " is corrupt";
                 if (replayed.isDeduplicationIncomplete())
                 {

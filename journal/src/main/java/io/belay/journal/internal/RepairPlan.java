@@ -1,5 +1,15 @@
 package io.belay.journal.internal;
 
+import io.belay.sbe.wal.CeilingLeaseEncoder;
+import io.belay.sbe.wal.MessageHeaderEncoder;
+import io.belay.wire.Crc32c;
+import io.belay.wire.Defect;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -7,16 +17,11 @@ import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 
-import io.belay.wire.Crc32c;
-import io.belay.wire.Defect;
-import io.belay.wire.Entry;
-import org.agrona.DirectBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
-
 /**
  * Collects the entries that a file has lost, and returns them in the order of the gaps. Not thread-safe.
  * <p>
- * Nothing records how the markets were interleaved within a gap, so their entries are merged by timestamp.
+ * Nothing records how the markets were interleaved within a gap, so their entries are merged by timestamp. Fillers follow
+ * them in place of the entries of deleted markets.
  */
 public final class RepairPlan implements PendingRepair
 {
@@ -92,7 +97,11 @@ public final class RepairPlan implements PendingRepair
     {
         if (null == consecutive && merging.isEmpty())
         {
-            merging.addAll(sharesByGap.get(sequence));
+            merging.addAll(sharesByGap.getOrDefault(sequence, List.of()));
+            if (merging.isEmpty())
+            {
+                return filler();
+            }
         }
 
         final Share share = null == consecutive ? merging.remove() : consecutive;
@@ -103,6 +112,16 @@ public final class RepairPlan implements PendingRepair
             merging.add(consecutive);
             consecutive = null;
         }
+
+        return entry;
+    }
+
+    /** Returns a CeilingLease of no market, which the readers of every release skip. */
+    private DirectBuffer filler()
+    {
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[Entry.HEADER_LENGTH + CeilingLeaseEncoder.BLOCK_LENGTH]);
+        new CeilingLeaseEncoder().wrapAndApplyHeader(entry, 0, new MessageHeaderEncoder()).marketId(MarketId.NONE).position(1);
+        crc.seal(entry, 0, entry.capacity());
 
         return entry;
     }

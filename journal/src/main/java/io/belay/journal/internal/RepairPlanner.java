@@ -1,5 +1,16 @@
 package io.belay.journal.internal;
 
+import io.belay.journal.CommonPoint;
+import io.belay.journal.CycleSummary;
+import io.belay.journal.EpochChain;
+import io.belay.journal.MarketHistory;
+import io.belay.journal.Markets;
+import io.belay.journal.cycle.Summaries;
+import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
+import io.belay.wire.MarketNames;
+import org.agrona.DirectBuffer;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,17 +19,8 @@ import java.util.NavigableMap;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
-
-import io.belay.journal.CommonPoint;
-import io.belay.journal.CycleSummary;
-import io.belay.journal.EpochChain;
-import io.belay.journal.MarketHistory;
-import io.belay.journal.Markets;
-import io.belay.wire.Entry;
-import io.belay.wire.Epoch;
-import io.belay.wire.MarketNames;
-import org.agrona.DirectBuffer;
 
 /**
  * Derives which entries a damaged file has lost, from its intact entries and the state of the markets before and after it. Does
@@ -26,6 +28,8 @@ import org.agrona.DirectBuffer;
  * <p>
  * Positions are consecutive within a market, and sequences within a journal. The missing positions must therefore fill the
  * missing sequences exactly. If they do not, the file has lost an entry that exists in no other journal.
+ * <p>
+ * No node serves a deleted market, so its lost entries are only counted. The plan replaces them with fillers.
  */
 public final class RepairPlanner
 {
@@ -42,6 +46,9 @@ public final class RepairPlanner
     private CycleSummary summary;
     private long nextSequence;
     private String refusal;
+    private LongPredicate isDeleted = (marketId) -> false;
+    /** The entries of markets that the summary omits, less the intact ones so far. */
+    private long unlistedEntries;
 
     private record Gap(long first, long last)
     {
@@ -80,8 +87,15 @@ public final class RepairPlanner
         final RepairPlanner planner = new RepairPlanner(summary.firstSequence(), summary.lastSequence(),
             1 == summary.firstSequence() ? new Markets() : marketsOf(previous), marketsOf(summary));
         planner.summary = summary;
+        planner.unlistedEntries = Summaries.unlistedEntries(summary);
 
         return planner;
+    }
+
+    /** Sets the deleted markets of a file without a summary. */
+    void ignore(final LongPredicate predicate)
+    {
+        isDeleted = predicate;
     }
 
     static Markets marketsOf(final CycleSummary summary)
@@ -102,8 +116,9 @@ public final class RepairPlanner
     {
         skipTo(sequence);
         nextSequence++;
-        if (length < Entry.PREFIX_LENGTH)
+        if (length < Entry.PREFIX_LENGTH || (null != summary && null == after.get(Entry.marketId(buffer, offset))))
         {
+            unlistedEntries--;
             return;
         }
 
@@ -212,7 +227,7 @@ public final class RepairPlanner
 
     private Boundary start(final long marketId)
     {
-        if (null != before)
+        if (null != before && (null != before.get(marketId) || !isDeleted.test(marketId)))
         {
             final MarketHistory history = before.get(marketId);
 
@@ -253,6 +268,9 @@ public final class RepairPlanner
         {
             throw new RepairRefusedException(refusal);
         }
+
+        lost.removeIf((entries) -> isDeleted.test(entries.extent.marketId()));
+        shares.values().forEach((ofGap) -> ofGap.removeIf((share) -> isDeleted.test(share.entries().extent.marketId())));
 
         return new RepairPlan(lost, shares);
     }
@@ -303,7 +321,7 @@ public final class RepairPlanner
             unfilled += free;
         }
 
-        if (null == refusal && (unfilled > 0 || !open.isEmpty()))
+        if (null == refusal && (unfilled != Math.max(0, unlistedEntries) || !open.isEmpty()))
         {
             refusal = "the missing positions do not fill the missing sequences exactly. The file has lost " + LOCAL_ENTRY +
                 (null == after ? ", or a market's first or last entry, which only a summary could identify" : "");

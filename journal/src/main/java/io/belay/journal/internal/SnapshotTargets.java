@@ -62,6 +62,8 @@ final class SnapshotTargets
         }
 
         rereadMsByFile.keySet().retainAll(unresolved);
+        damage.all().stream().filter((known) -> Damage.Kind.SNAPSHOT == known.kind())
+            .filter((known) -> !store.marketIds().containsAll(known.marketIds())).forEach((known) -> damage.forget(known.file()));
 
         damage.all().stream().filter((known) -> Damage.Kind.SNAPSHOT == known.kind() && !unresolved.contains(known.file()))
             .filter((known) -> null == store.unreplacedDamage(known.marketIds().iterator().next()))
@@ -150,9 +152,19 @@ final class SnapshotTargets
         @Override
         public void onDamaged(final String problem, final long nowMs)
         {
-            final Path file = store.setAsideDamaged(snapshot);
-            rereadMsByFile.put(file, nowMs);
-            report(snapshot.marketId(), file, problem);
+            try
+            {
+                final Path file = store.setAsideDamaged(snapshot);
+                rereadMsByFile.put(file, nowMs);
+                report(snapshot.marketId(), file, problem);
+            }
+            catch (final SnapshotException ex)
+            {
+                if (SnapshotException.Reason.GONE != ex.reason()) // Otherwise the market has just been deleted.
+                {
+                    throw ex;
+                }
+            }
         }
     }
 }

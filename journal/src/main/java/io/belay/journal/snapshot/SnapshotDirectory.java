@@ -37,6 +37,7 @@ public final class SnapshotDirectory
     private final List<StoredSnapshot> stored = new ArrayList<>(); // Newest first.
     private final Map<StoredSnapshot, Integer> readerCounts = new HashMap<>();
     private Path newestDamaged;
+    private boolean isDeleted;
     private long nextGeneration = 1;
     private long nextTemporary = 1;
 
@@ -221,6 +222,7 @@ public final class SnapshotDirectory
     synchronized StoredSnapshot publish(
         final Path file, final SnapshotHead head, final int headLength, final Sha256 headSha256)
     {
+        requireNotDeleted();
         final StoredSnapshot snapshot = StoredSnapshot.of(head, nextGeneration++, headLength, headSha256);
         final Path target = file(snapshot);
         try
@@ -264,6 +266,7 @@ public final class SnapshotDirectory
     public synchronized Path markDamaged(final StoredSnapshot snapshot) throws IOException
     {
         final Path target = path.resolve(name(file(snapshot)).replace(SnapshotName.STORED_SUFFIX, SnapshotName.DAMAGED_SUFFIX));
+        requireNotDeleted();
         disk.createDirectory(path);
         if (null == unreplacedDamage())
         {
@@ -321,6 +324,7 @@ public final class SnapshotDirectory
 
     public synchronized Path temporary() throws IOException
     {
+        requireNotDeleted();
         disk.createDirectory(path);
 
         return path.resolve(SnapshotName.temporary(nextTemporary++));
@@ -329,6 +333,7 @@ public final class SnapshotDirectory
     /** Returns the path for an incoming transfer, after deleting any earlier partial files. */
     public synchronized Path part(final SnapshotName.Part part) throws IOException
     {
+        requireNotDeleted();
         disk.createDirectory(path);
         for (final Path file : files(SnapshotName.PART_SUFFIX))
         {
@@ -354,6 +359,39 @@ public final class SnapshotDirectory
         }
 
         return last;
+    }
+
+    /** Forgets the snapshots, and refuses new ones. */
+    public synchronized SnapshotDirectory markDeleted()
+    {
+        isDeleted = true;
+        stored.clear();
+        newestDamaged = null;
+
+        return this;
+    }
+
+    /** Deletes the directory. There is no fsync and no retry, because opening the store deletes whatever remains. */
+    public synchronized void delete()
+    {
+        markDeleted();
+        try
+        {
+            files("").forEach(this::deleteGradually);
+            Files.deleteIfExists(path);
+        }
+        catch (final IOException ex)
+        {
+            errorHandler.onError(new IOException(path + " of a deleted market cannot be removed: " + ex + ". Remove it", ex));
+        }
+    }
+
+    private void requireNotDeleted()
+    {
+        if (isDeleted)
+        {
+            throw new SnapshotException(SnapshotException.Reason.GONE, "market " + MarketId.toHex(marketId) + " is deleted");
+        }
     }
 
     private void insert(final StoredSnapshot snapshot)

@@ -34,8 +34,7 @@ final class RetentionProbe implements TaskMonitor.Probe
     private final ChronicleJournal journal;
     private final Supplier<List<Hold>> holds;
     private final LongSupplier freeBytes;
-    private final long heldBytesMax;
-    private final long waitMaxNs;
+    private final long toleratedBytes;
     private final ProgressTimer sinceDeletion = new ProgressTimer();
     private final ProgressTimer sinceExcess = new ProgressTimer();
 
@@ -59,15 +58,17 @@ final class RetentionProbe implements TaskMonitor.Probe
         this.journal = journal;
         this.holds = holds;
         this.freeBytes = freeBytes;
-        heldBytesMax = 0 == config.retentionBytes() ?
-            Long.MAX_VALUE : Math.max(config.retentionBytes(), TOLERATED_FILES * config.cycleBytes());
-        final long ageNs = TimeUnit.MILLISECONDS.toNanos(config.retentionAgeMs());
-        waitMaxNs = 0 == ageNs ? WAIT_MAX_NS : Math.max(GRACE_NS, Math.min(ageNs, WAIT_MAX_NS));
+        toleratedBytes = TOLERATED_FILES * config.cycleBytes();
     }
 
     @Override
     public TaskProblem poll(final long nowNs)
     {
+        final JournalConfig limits = journal.config();
+        final long heldBytesMax =
+            0 == limits.retentionBytes() ? Long.MAX_VALUE : Math.max(limits.retentionBytes(), toleratedBytes);
+        final long ageNs = TimeUnit.MILLISECONDS.toNanos(limits.retentionAgeMs());
+        final long waitMaxNs = 0 == ageNs ? WAIT_MAX_NS : Math.max(GRACE_NS, Math.min(ageNs, WAIT_MAX_NS));
         final long heldBytes = journal.heldBytes(1);
         final long waitNs = sinceDeletion.unchangedNs(0 == heldBytes ? ProgressTimer.IDLE : journal.firstSequence(), nowNs);
         final boolean isExcessive = heldBytes > heldBytesMax || (heldBytes > 0 && heldBytes > freeBytes.getAsLong());

@@ -126,7 +126,7 @@ final class ScrubAgent implements Agent, ScrubListener
     {
         if (Damage.Kind.SNAPSHOT == damage.kind())
         {
-            damage.marketIds().forEach(snapshotAgent::onSnapshotsChanged);
+            damage.marketIds().stream().filter(snapshots.marketIds()::contains).forEach(snapshotAgent::onSnapshotsChanged);
         }
     }
 

@@ -40,7 +40,7 @@ public final class FilePool
     /** Snapshots are refused unless four files are free. */
     private static final int FREE_FILES_MIN = 6;
 
-    private final Limits limits;
+    private volatile Limits limits;
     private final IntSupplier cycleCount;
     private final NanoClock clock;
     private final PoolDirectory directory;
@@ -125,6 +125,18 @@ public final class FilePool
         trimZeroedTo(filesMax);
     }
 
+    /** Applies new retention limits. */
+    public synchronized void limit(final long retentionBytes, final long retentionAgeMs)
+    {
+        final Limits old = limits;
+        limits = new Limits(
+            old.cycleBytes(), old.fileBytes(), old.entryBytesMax(), old.reserveBytes(), retentionBytes, retentionAgeMs);
+        if (!isReusing())
+        {
+            retired.delete();
+        }
+    }
+
     /** Sets a further condition for reuse. It is evaluated on the housekeeping thread whenever a file is retired. */
     public synchronized void guardReuse(final BooleanSupplier guard)
     {
@@ -150,7 +162,8 @@ public final class FilePool
     /** Takes a file that retention is about to delete, if it can be reused. */
     public synchronized void offer(final Path file, final String digest, final long validBytes)
     {
-        final boolean isReusable = reusable.remove(digest) && directory.path.equals(file.getParent());
+        final boolean isReusable = reusable.remove(digest) && 0 == limits.retentionAgeMs() &&
+            directory.path.equals(file.getParent());
         if (isReusable && !reuseGuard.getAsBoolean())
         {
             retired.delete();

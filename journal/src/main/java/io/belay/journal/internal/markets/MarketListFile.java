@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -31,10 +32,22 @@ public final class MarketListFile
     private final Path file;
     /** The end of the last valid block that has been read or written. */
     private long end;
+    /** The length and checksum of that block, which show whether the file has been replaced. */
+    private int lastLength;
+    private int lastChecksum;
+    private boolean isRead;
 
     public MarketListFile(final Path nodeDirectory)
     {
         file = nodeDirectory.resolve(FILE);
+    }
+
+    /** Returns the file of the node that a journal belongs to. */
+    public static MarketListFile nextTo(final Path journalDirectory)
+    {
+        final Path journal = journalDirectory.toAbsolutePath().normalize();
+
+        return new MarketListFile(Objects.requireNonNullElse(journal.getParent(), journal));
     }
 
     /** Reads the list of a running or stopped node. It is empty if there is no file. */
@@ -47,21 +60,23 @@ public final class MarketListFile
     }
 
     /**
-     * Passes on the records that have been appended since the last call, oldest first. An incomplete last block waits.
+     * Passes on the records that have been appended since the last call, oldest first. An incomplete last block waits. If the
+     * file has been replaced, all its records are passed on.
      *
      * @throws IOException if the file cannot be read, or is damaged before its last block.
      */
     public void poll(final Consumer<MarketRecord> consumer) throws IOException
     {
+        isRead = false;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file)))
         {
             final long size = Files.size(file);
-            end = size < end ? 0 : end; // The node's directory has been replaced.
+            end = 0 == end || size < end || !hasLastBlock() ? 0 : end;
             in.skipNBytes(end);
             for (byte[] block = readBlock(in, size - end); null != block; block = readBlock(in, size - end))
             {
                 MarketRecord.decode(block).forEach(consumer);
-                end += HEADER_LENGTH + block.length;
+                advance(block);
             }
 
             if (end < size)
@@ -76,6 +91,24 @@ public final class MarketListFile
         catch (final IllegalArgumentException ex)
         {
             throw new IOException(damageMessage(), ex);
+        }
+        isRead = true;
+    }
+
+    private void advance(final byte[] block)
+    {
+        end += HEADER_LENGTH + block.length;
+        lastLength = block.length;
+        lastChecksum = checksum(block);
+    }
+
+    private boolean hasLastBlock() throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(file))
+        {
+            final ByteBuffer stored = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+
+            return Integer.BYTES == channel.read(stored, end - lastLength - Integer.BYTES) && lastChecksum == stored.getInt(0);
         }
     }
 
@@ -144,12 +177,17 @@ public final class MarketListFile
         }
     }
 
-    /** Appends and fsyncs one block, in place of any incomplete one. {@link #poll} must have read the file. */
+    /** Appends and fsyncs one block, in place of any incomplete one. */
     public void append(final Collection<MarketRecord> records) throws IOException
     {
         if (records.isEmpty())
         {
             return;
+        }
+
+        if (!isRead)
+        {
+            poll((known) -> {}); // Finds the end, and refuses to truncate a damaged file.
         }
 
         final byte[] block = MarketRecord.encode(records);
@@ -174,6 +212,6 @@ public final class MarketListFile
         {
             sync(file.toAbsolutePath().getParent());
         }
-        end += bytes.limit();
+        advance(block);
     }
 }

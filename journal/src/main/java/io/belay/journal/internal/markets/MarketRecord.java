@@ -143,6 +143,11 @@ public record MarketRecord(
             final int length = Byte.toUnsignedInt(bytes.get());
             require(code < STATES.length && flags <= 1 && length <= Math.min(MarketId.NAME_LENGTH_MAX, bytes.remaining()));
             require(MarketId.NONE != id && (0 == owner ? 0 == standby : owner != standby));
+            require(0 == flags || State.OPEN.code != code);
+            for (int i = 0; i < length; i++)
+            {
+                require(encoded[bytes.position() + i] > ' '); // Names are printed, and stored one per line.
+            }
             final String text = new String(encoded, bytes.position(), length, StandardCharsets.US_ASCII);
             bytes.position(bytes.position() + length);
             records.add(new MarketRecord(id, text, STATES[code], owner, standby, 1 == flags, origin));

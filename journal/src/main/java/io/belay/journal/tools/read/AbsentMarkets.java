@@ -1,16 +1,17 @@
 package io.belay.journal.tools.read;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-
 import io.belay.journal.CycleCursor;
 import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
 import org.agrona.collections.LongHashSet;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 
 /**
  * Finds the requested markets that have no entry in a journal, so that a misspelled name is not mistaken for an idle market. Not
@@ -28,7 +29,8 @@ public final class AbsentMarkets
     }
 
     /**
-     * Searches the files newest first, and stops once all markets are found. For a sealed file, only the summary is read.
+     * Searches the files newest first, and stops once all markets are found. For a sealed file, only the summary is read,
+     * unless it omits deleted markets.
      *
      * @param files     the journal's files.
      * @param marketIds the markets to search for.
@@ -55,7 +57,10 @@ public final class AbsentMarkets
             summary.markets().stream().filter(market -> market.entries() > 0 || market.lastPosition() > 0)
                 .forEach(market -> notFound.remove(market.marketId()));
 
-            return;
+            if (Summaries.unlistedEntries(summary) <= 0)
+            {
+                return;
+            }
         }
 
         try (CycleFile file = FileOrder.open(path))

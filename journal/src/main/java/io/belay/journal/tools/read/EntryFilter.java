@@ -3,7 +3,10 @@ package io.belay.journal.tools.read;
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.internal.markets.DeletedMarkets;
 import org.agrona.collections.LongHashSet;
+
+import java.io.IOException;
 
 /**
  * Selects entries by market and range.
@@ -105,8 +108,21 @@ public record EntryFilter(LongHashSet marketIds, RangeBound from, RangeBound to)
      */
     public long firstLiveSequence(final JournalFiles files)
     {
-        return null != from && RangeBound.Unit.POSITION == from.unit() ?
+        return null != from && RangeBound.Unit.POSITION == from.unit() && !mayBeDeleted(files) ?
             files.sequenceNotAfter(marketIds.iterator().next(), from.low()) : firstSequence();
+    }
+
+    /** The summaries cannot locate the entries of a deleted market. */
+    private boolean mayBeDeleted(final JournalFiles files)
+    {
+        try
+        {
+            return new DeletedMarkets(files.directory()).refresh().test(marketIds.iterator().next());
+        }
+        catch (final IOException ex)
+        {
+            return true;
+        }
     }
 
     /** Returns where the listed file with the lower bound begins if that bound is a txid, and otherwise the highest value. */

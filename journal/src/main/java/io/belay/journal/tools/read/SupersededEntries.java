@@ -1,15 +1,16 @@
 package io.belay.journal.tools.read;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
+import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.tools.ReplayFrame;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Identifies the entries that a later entry has superseded. Not thread-safe.
@@ -65,7 +66,7 @@ public final class SupersededEntries
         final CycleFile file = walk.file();
         final CycleSummary summary = SummaryFile.read(file.path());
         if (null != summary && summary.journalId() == file.journalId() && summary.cycle() == file.cycle() &&
-            summary.firstSequence() == file.firstSequence() &&
+            summary.firstSequence() == file.firstSequence() && 0 == Summaries.unlistedEntries(summary) &&
             summary.markets().stream().allMatch(SupersededEntries::hasOnlyAdvanced))
         {
             walk.skipFile(summary);

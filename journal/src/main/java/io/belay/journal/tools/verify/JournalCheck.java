@@ -1,15 +1,12 @@
 package io.belay.journal.tools.verify;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.RetentionMarker;
+import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.internal.markets.DeletedMarkets;
 import io.belay.journal.tools.read.EntryView;
 import io.belay.journal.tools.read.EntryWalk;
 import io.belay.journal.tools.read.Finding;
@@ -17,9 +14,15 @@ import io.belay.journal.tools.read.JournalEnd;
 import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
 import io.belay.wire.MarketNames;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Reads a whole journal, and verifies everything that can be verified without another replica. Not thread-safe.
@@ -36,6 +39,7 @@ public final class JournalCheck
     private final Long2ObjectHashMap<MarketHistoryCheck> markets = new Long2ObjectHashMap<>();
     private final JournalCheckCounts counts = new JournalCheckCounts();
     private final EntryWalk walk;
+    private final DeletedMarkets deleted;
     private final Consumer<EntryView> onSuperseded;
     private SummaryCheck summaryCheck = new SummaryCheck();
     private ClientsCheck clientsCheck = new ClientsCheck();
@@ -63,6 +67,7 @@ public final class JournalCheck
         this.marketIds = marketIds;
         this.names = names;
         this.walk = new EntryWalk(files);
+        this.deleted = new DeletedMarkets(files.directory());
     }
 
     /**
@@ -119,6 +124,7 @@ public final class JournalCheck
 
         counts.cycles++;
         counts.firstSequence = 0 == counts.firstSequence ? walk.nextSequence() : counts.firstSequence;
+        summaryCheck.ignore(deleted.refresh());
         summaryCheck.onFile(walk.nextSequence());
         if (null != first)
         {
@@ -196,7 +202,12 @@ public final class JournalCheck
                 "was appended";
         }
 
-        return isWanted(entry) ? historyProblem(entry) : null;
+        // A repair replaces the lost entries of deleted markets, so their histories may have gaps.
+        final boolean isDeleted = deleted.test(entry.marketId());
+        final boolean isFiller = isDeleted && MarketId.NONE == entry.marketId();
+        final String problem = isWanted(entry) && !isFiller ? historyProblem(entry) : null;
+
+        return isDeleted ? null : problem;
     }
 
     private boolean isWanted(final EntryView entry)
@@ -278,7 +289,8 @@ public final class JournalCheck
 
         counts.summaries++;
         final boolean mayBeTrimmed = RetentionMarker.read(new JournalPaths(files.directory())).sequence() > 1;
-        String difference = summaryCheck.check(summary, walk.file(), walk.cursor(), mayBeTrimmed);
+        summaryCheck.ignore(deleted.refresh()); // A deletion is stored before any summary omits the market.
+        String difference = summaryCheck.check(Summaries.without(summary, deleted), walk.file(), walk.cursor(), mayBeTrimmed);
         if (null == difference)
         {
             learnCeilings(summary);

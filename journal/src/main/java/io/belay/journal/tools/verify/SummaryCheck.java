@@ -12,6 +12,8 @@ import io.belay.wire.Epoch;
 import io.belay.wire.MarketId;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.function.LongPredicate;
+
 /**
  * Verifies the summary of a sealed file against the file's contents. Not thread-safe.
  * <p>
@@ -31,6 +33,13 @@ final class SummaryCheck
     private final Markets markets = new Markets();
     private final Long2ObjectHashMap<InFile> inFile = new Long2ObjectHashMap<>();
     private boolean isFromTheBeginning;
+
+    /** Stops comparing the deleted markets, which a summary may or may not list. */
+    void ignore(final LongPredicate isDeleted)
+    {
+        markets.ignoring(isDeleted).removeDeleted();
+        inFile.keySet().removeIf(isDeleted::test);
+    }
 
     /**
      * Starts the next file, given its first sequence.
