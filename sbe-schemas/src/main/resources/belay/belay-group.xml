@@ -181,4 +181,15 @@
     <data name="name" id="10" type="textEncoding" description="Name of the sending node or coordinator"/>
     <data name="lines" id="11" type="namesEncoding" description="UTF-8 lines: the id of the secret used for sending, an error message or nothing, and each accepted secret"/>
   </sbe:message>
+  <!-- 0xA08D -->
+  <sbe:message name="MarketRemoval" id="41101" description="Node to coordinators: markets have been deleted">
+    <field name="correlationId" id="1" type="uint64"/>
+    <group name="markets" id="10" dimensionType="groupSizeEncoding">
+      <field name="marketId" id="11" type="uint64"/>
+    </group>
+  </sbe:message>
+  <!-- 0xA08E -->
+  <sbe:message name="MarketRemoved" id="41102" description="Response to a MarketRemoval">
+    <field name="correlationId" id="1" type="uint64"/>
+  </sbe:message>
 </sbe:messageSchema>

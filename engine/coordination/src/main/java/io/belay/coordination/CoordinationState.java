@@ -13,6 +13,8 @@ import io.belay.sbe.group.FileReportDecoder;
 import io.belay.sbe.group.GroupStateDecoder;
 import io.belay.sbe.group.GroupStateEncoder;
 import io.belay.sbe.group.MarkDecoder;
+import io.belay.sbe.group.MarketRemovalDecoder;
+import io.belay.sbe.group.MarketRemovedEncoder;
 import io.belay.sbe.group.MemberAppliedDecoder;
 import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
@@ -90,7 +92,7 @@ public final class CoordinationState
             return 0;
         }
 
-        timeMs = Math.max(timeMs, leaderMs);
+        timeMs = MarketRemovalDecoder.TEMPLATE_ID == Entry.templateId(command, offset) ? timeMs : Math.max(timeMs, leaderMs);
         switch (Entry.templateId(command, offset))
         {
             case RightRequestDecoder.TEMPLATE_ID ->
@@ -108,6 +110,11 @@ public final class CoordinationState
                 return onRemoval(new RaftPosition(term, position),
                     new NodeRemovalDecoder().wrapAndApplyHeader(command, offset, headerDecoder).nodeId(), response);
             }
+            case MarketRemovalDecoder.TEMPLATE_ID ->
+            {
+                return onMarketRemoval(new MarketRemovalDecoder().wrapAndApplyHeader(command, offset, headerDecoder), response);
+            }
+
             case MarkDecoder.TEMPLATE_ID ->
                 onReadBarrier(new MarkDecoder().wrapAndApplyHeader(command, offset, headerDecoder).markId(),
                 new RaftPosition(term, position));
@@ -210,6 +217,22 @@ public final class CoordinationState
             .putNames(markets, 0, markets.length);
 
         return MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength();
+    }
+
+    /**
+     * Forgets deleted markets. Coordinators of 0.3.0 ignore this command, so it changes nothing that concerns other markets. A
+     * stale replica may report a market again, but gets no permit without the other replica's report.
+     */
+    private int onMarketRemoval(final MarketRemovalDecoder removal, final MutableDirectBuffer response)
+    {
+        final long correlationId = removal.correlationId();
+        for (final MarketRemovalDecoder.MarketsDecoder market : removal.markets())
+        {
+            permits.remove(market.marketId());
+            files.removeMarket(market.marketId());
+        }
+
+        return new MarketRemovedEncoder().wrapAndApplyHeader(response, 0, headerEncoder).correlationId(correlationId).limit();
     }
 
     private void onApplied(final MemberAppliedDecoder applied)

@@ -1,17 +1,11 @@
 package io.belay.coordination;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
-
 import io.belay.journal.EpochChain;
 import io.belay.journal.StoredSnapshot;
 import io.belay.replication.log.Arbiter;
 import io.belay.sbe.group.BooleanType;
 import io.belay.sbe.group.FileAnswerDecoder;
+import io.belay.sbe.group.MarketRemovedDecoder;
 import io.belay.sbe.group.MessageHeaderDecoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.RightAnswerDecoder;
@@ -19,12 +13,20 @@ import io.belay.sbe.group.RightRequestEncoder;
 import io.belay.sbe.group.Wish;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import io.belay.wire.internal.MarketCounts;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The {@link Arbiter} that obtains degraded-mode permits from the coordinators. The owner agent's thread records whether it wants
@@ -61,6 +63,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     private final FileAnswerDecoder fileResponse = new FileAnswerDecoder();
     private final ReplicatedLog.CoordinatorResponseHandler onResponse = this::onResponse;
     private final FileReporter files;
+    private final MarketRemovals removals = new MarketRemovals(this::discardRequests);
     private boolean isRequestPending;
     private int pendingCount;
     private long visitedNs;
@@ -75,7 +78,8 @@ public final class CoordinatorArbiter implements Arbiter, Agent
      * @param nodeId      the id of the local node.
      * @param log         the coordinators' log.
      * @param clock       a monotonic clock.
-     * @param marketNames maps a market id to its name, which the coordinators store for status output.
+     * @param marketNames maps a market id to its name, which the coordinators store for status output, or to null if
+     *                    the market is deleted.
      * @param snapshots   maps a market id to the snapshots that the node has of that market.
      */
     public CoordinatorArbiter(
@@ -126,10 +130,25 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         return isRequestPending;
     }
 
-    /** Returns whether all permit requests and file reports have completed. */
+    /** Returns whether all permit requests, file reports and removals have completed. */
     public boolean isIdle()
     {
-        return permitRequests.values().stream().allMatch(PermitRequest::isDone) && files.isIdle();
+        return permitRequests.values().stream().allMatch(PermitRequest::isDone) && files.isIdle() && removals.isIdle();
+    }
+
+    /**
+     * Makes the coordinators and this arbiter forget a deleted market. Call this once the agents have dropped the market, and
+     * again at each start, because the command may have been lost. Thread-safe, and does not block.
+     */
+    public void forgetMarket(final long marketId)
+    {
+        removals.add(marketId);
+    }
+
+    private void discardRequests(final long marketId)
+    {
+        permitRequests.remove(marketId);
+        files.forgetMarket(marketId);
     }
 
     private PermitRequest permitRequest(final long marketId)
@@ -142,6 +161,13 @@ public final class CoordinatorArbiter implements Arbiter, Agent
     {
         int work = log.poll(onResponse);
         final long nowNs = clock.nanoTime();
+        if (removals.send(log, nowNs))
+        {
+            // A leader of 0.3.0 responds only to this read. Without any response, the log would take it for failed.
+            send(MarketId.NONE, "", new PermitRequest());
+            work++;
+        }
+
         work += files.send(fileWindow, nowNs);
         if (!hasManyMarkets() || isVisitDue(nowNs))
         {
@@ -191,7 +217,14 @@ public final class CoordinatorArbiter implements Arbiter, Agent
             count++;
             if (index > resumeIndex && permitRequest.isDue(nowNs, retryNsMin))
             {
-                if (!send(each.getKey(), permitRequest))
+                final String marketName = marketNames.apply(each.getKey());
+                if (null == marketName)
+                {
+                    permitRequests.remove(each.getKey());
+                    continue;
+                }
+
+                if (!send(each.getKey(), marketName, permitRequest))
                 {
                     pendingCount = Math.max(pendingCount, count);
                     return sentCount; // The log would not accept the remaining requests either.
@@ -209,9 +242,9 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         return sentCount;
     }
 
-    private boolean send(final long marketId, final PermitRequest permitRequest)
+    private boolean send(final long marketId, final String marketName, final PermitRequest permitRequest)
     {
-        final byte[] name = marketNames.apply(marketId).getBytes(UTF_8);
+        final byte[] name = marketName.getBytes(UTF_8);
         request.wrapAndApplyHeader(buffer, 0, headerEncoder).marketId(marketId).nodeId(nodeId);
         permitRequest.encode(request);
         request.putMarketName(name, 0, name.length);
@@ -230,6 +263,10 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         {
             fileWindow.onResponse();
             files.onResponse(fileResponse.wrapAndApplyHeader(message, offset, headerDecoder));
+        }
+        else if (MarketRemovedDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
+        {
+            removals.onResponse(new MarketRemovedDecoder().wrapAndApplyHeader(message, offset, headerDecoder).correlationId());
         }
         else if (RightAnswerDecoder.TEMPLATE_ID == Entry.templateId(message, offset))
         {

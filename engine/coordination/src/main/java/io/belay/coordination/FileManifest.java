@@ -67,6 +67,11 @@ public final class FileManifest
             .reduce(RaftPosition.BEGINNING, RaftPosition::later);
     }
 
+    void removeMarket(final long marketId)
+    {
+        reports.subMap(new Key(marketId, 0), new Key(marketId, Integer.MAX_VALUE)).clear();
+    }
+
     /** Returns whether the node has ever reported its files. */
     boolean isKnown(final int nodeId)
     {

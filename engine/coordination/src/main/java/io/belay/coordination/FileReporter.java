@@ -1,13 +1,5 @@
 package io.belay.coordination;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongFunction;
-
 import io.belay.journal.Sha256;
 import io.belay.journal.StoredSnapshot;
 import io.belay.sbe.group.BooleanType;
@@ -18,6 +10,15 @@ import io.belay.sbe.group.FileReportEncoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2LongHashMap;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Reports the node's files to the coordinators after each change, and retries until a majority has applied the report.
@@ -83,6 +84,13 @@ public final class FileReporter
         changes.put(marketId, new Report(snapshots.apply(marketId), cause));
     }
 
+    void forgetMarket(final long marketId)
+    {
+        changes.remove(marketId);
+        reports.remove(marketId);
+        versions.remove(marketId);
+    }
+
     boolean isIdle()
     {
         return changes.isEmpty() && reports.isEmpty();
@@ -104,12 +112,21 @@ public final class FileReporter
         }
 
         int work = 0;
-        for (final Map.Entry<Long, Report> each : reports.entrySet())
+        final Iterator<Map.Entry<Long, Report>> pending = reports.entrySet().iterator();
+        while (pending.hasNext())
         {
+            final Map.Entry<Long, Report> each = pending.next();
             final Report report = each.getValue();
             if (0 == report.retryNs || nowNs - report.sentNs >= report.retryNs)
             {
-                if (!send(log, each.getKey(), report))
+                final String marketName = marketNames.apply(each.getKey());
+                if (null == marketName)
+                {
+                    pending.remove(); // The market is deleted.
+                    continue;
+                }
+
+                if (!send(log, each.getKey(), marketName, report))
                 {
                     return work; // The log would not accept the remaining reports either.
                 }
@@ -123,7 +140,7 @@ public final class FileReporter
         return work;
     }
 
-    private boolean send(final ReplicatedLog log, final long marketId, final Report report)
+    private boolean send(final ReplicatedLog log, final long marketId, final String marketName, final Report report)
     {
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
             .correlationId(report.correlationId)
@@ -135,7 +152,7 @@ public final class FileReporter
         report.presentSnapshots.forEach((snapshot) -> files.next()
             .txid(snapshot.txid()).bytesLength(snapshot.bytesLength()).kind(FileKind.SNAPSHOT)
             .putSha256(snapshot.sha256().bytes(), 0, Sha256.LENGTH));
-        final byte[] name = marketNames.apply(marketId).getBytes(UTF_8);
+        final byte[] name = marketName.getBytes(UTF_8);
         encoder.putMarketName(name, 0, name.length);
 
         return log.propose(buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + encoder.encodedLength());
@@ -143,6 +160,11 @@ public final class FileReporter
 
     void onResponse(final FileAnswerDecoder response)
     {
+        if (!reports.containsKey(response.marketId()) && !versions.containsKey(response.marketId()))
+        {
+            return; // The market is deleted.
+        }
+
         versions.put(response.marketId(), response.version());
         final Report report = reports.get(response.marketId());
         if (null != report && report.correlationId == response.correlationId())
