@@ -79,7 +79,7 @@ is_short_command()
 {
     case ${1:-} in
         "" | -* | help | exit-codes | append | status | cluster | events | readers | handover | promote | assign | rebalance | \
-            rejoin | config | init | link | classpath | completion) return 0 ;;
+            rejoin | market | config | init | link | classpath | completion) return 0 ;;
     esac
     case "$1 ${2:-}" in
         *" -h" | *" --help" | "files list" | "files rm" | "kv get" | "kv put" | "kv add" | "kv expire" | "kv txn" | \

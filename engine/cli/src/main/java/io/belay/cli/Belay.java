@@ -1,30 +1,11 @@
 package io.belay.cli;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.ServiceLoader;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 import io.belay.cli.append.AppendCommand;
 import io.belay.cli.append.SnapshotCommand;
 import io.belay.cli.change.AssignCommand;
 import io.belay.cli.change.DrillCommand;
 import io.belay.cli.change.HandoverCommand;
+import io.belay.cli.change.MarketCommand;
 import io.belay.cli.change.PromoteCommand;
 import io.belay.cli.change.RebalanceCommand;
 import io.belay.cli.cluster.ClusterCommand;
@@ -98,6 +79,26 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
 /**
  * The main class of {@code belay}. Builds the picocli command line, runs one command, and maps its exceptions to error messages
  * and exit statuses.
@@ -118,7 +119,7 @@ public final class Belay implements Callable<Integer>
         List.of(DevCommand.class, UpCommand.class, DriverCommand.class, NodeCommand.class, CoordinatorCommand.class,
             ServeCommand.class, RedisCommand.class),
         HelpGroup.APPEND_AND_READ,
-        List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class, StateMachineCommand.class),
+        List.of(AppendCommand.class, ReadCommand.class, ReadersCommand.class, MarketCommand.class, StateMachineCommand.class),
         HelpGroup.MONITORING,
         List.of(StatusCommand.class, ClusterCommand.class, EventsCommand.class, MetricsCommand.class, DashboardCommand.class),
         HelpGroup.OWNERSHIP,

@@ -1,15 +1,21 @@
 package io.belay.client;
 
-import java.nio.file.Path;
-
+import io.belay.client.internal.OperatorRequest;
+import io.belay.client.internal.OperatorRequest.Kind;
+import io.belay.client.internal.OperatorResponse;
 import io.belay.sbe.client.Command;
 import io.belay.support.api.PublicApi;
 import io.belay.transport.NodeCounter;
 import io.belay.wire.MarketId;
 
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+
 /**
  * Administrative commands that change a market's owner or standby, like {@code belay promote}, {@code belay handover} and
- * {@code belay assign}. Obtain an instance from {@link BelayClient#operator()}.
+ * {@code belay assign}; that create, close and delete markets; and that reload the configuration. Obtain an instance from
+ * {@link BelayClient#operator()}.
  * <p>
  * Commands go to the node to which the client {@linkplain BelayClient.Context#node connected}, called <em>this node</em> below.
  * They do not follow a market's owner, and a node on another machine refuses them.
@@ -28,7 +34,7 @@ import io.belay.wire.MarketId;
  * already sent, so check {@code belay status} before repeating it.
  * <p>
  * The node logs the user and process id of the caller. If {@code belay.operators.group} is set on the node and this process is
- * not in that group, every call returns {@link Change.Ending#REFUSED}.
+ * not in that group, every call but {@link #listMarkets} returns {@link Change.Ending#REFUSED}.
  * <p>
  * Not thread-safe: an operator shares the threading rules of its {@link BelayClient}. Calling a method from a handler throws an
  * {@link IllegalStateException}, and an invalid market name throws an {@link IllegalArgumentException}.
@@ -179,6 +185,104 @@ public final class Operator
     public Change rejoin(final String market, final boolean isLossAccepted, final long timeoutNs)
     {
         return change(market.isEmpty() ? 0 : MarketId.of(market), Command.REJOIN, isLossAccepted, false, "", timeoutNs);
+    }
+
+    /**
+     * Creates markets, and waits until they accept appends. {@code belay.markets.dynamic} must allow their names, and this node
+     * must be their configured owner. Idempotent.
+     *
+     * @param names     the names of up to 10,000 markets.
+     * @param timeoutNs the time that the node may take, in nanoseconds. The call waits up to a second longer for its response.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed.
+     */
+    public MarketReport createMarkets(final Collection<String> names, final long timeoutNs)
+    {
+        return MarketReport.of(call(Kind.CREATE, names, timeoutNs));
+    }
+
+    /**
+     * Closes markets that this node owns, and waits until their last txids are final. They can still be read, but refuse appends
+     * with {@link RefusalCode#MARKET_CLOSED}, and cannot be reopened. Idempotent.
+     *
+     * @param names     the names of up to 10,000 markets.
+     * @param timeoutNs the time that the node may take, in nanoseconds. The call waits up to a second longer for its response.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed.
+     */
+    public MarketReport closeMarkets(final Collection<String> names, final long timeoutNs)
+    {
+        return MarketReport.of(call(Kind.CLOSE, names, timeoutNs));
+    }
+
+    /**
+     * Deletes closed markets that this node owns. Their backups remain, and their names cannot be used again. Idempotent.
+     *
+     * @param names     the names of up to 10,000 markets.
+     * @param isForced  true to delete them even if a backup, follower or named reader still needs their frames.
+     * @param timeoutNs the time that the node may take, in nanoseconds. The call waits up to a second longer for its response.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed.
+     */
+    public MarketReport deleteMarkets(final Collection<String> names, final boolean isForced, final long timeoutNs)
+    {
+        return MarketReport.of(call(isForced ? Kind.FORCE_DELETE : Kind.DELETE, names, timeoutNs));
+    }
+
+    /**
+     * Describes markets, including named ones that are deleted. Unknown names are left out. Any user may call this method.
+     *
+     * @param names     the names of up to 10,000 markets; empty for all open and closed ones.
+     * @param timeoutNs the time that the node may take, in nanoseconds. The call waits up to a second longer for its response.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed.
+     */
+    public MarketReport listMarkets(final Collection<String> names, final long timeoutNs)
+    {
+        return MarketReport.of(call(Kind.LIST, names, timeoutNs));
+    }
+
+    /**
+     * Makes this node read its configuration files again, like {@code belay config reload}. It applies nothing unless they are
+     * valid. The other services of its machine follow within seconds. Idempotent.
+     *
+     * @param isDryRun  true to only validate the files, and report the changes.
+     * @param timeoutNs the time that the node may take, in nanoseconds. The call waits up to a second longer for its response.
+     * @return the result of the command.
+     * @throws BelayException with the code {@code TIMEOUT} or {@code INTERRUPTED}, or if the client is closed.
+     */
+    public ReloadReport reloadConfig(final boolean isDryRun, final long timeoutNs)
+    {
+        return ReloadReport.of(call(isDryRun ? Kind.CHECK_RELOAD : Kind.RELOAD, List.of(), timeoutNs));
+    }
+
+    private OperatorResponse call(final Kind kind, final Collection<String> names, final long timeoutNs)
+    {
+        final OperatorRequest request = new OperatorRequest(kind, List.copyOf(names), timeoutNs);
+        final boolean isOutermost = clientCore.guard().enter();
+        try
+        {
+            clientCore.requireNotInHandler("a blocking call");
+            clientCore.end().requireOpen();
+            clientCore.requireNotCancelled("nothing was sent");
+            final Session session = clientCore.sessions().home();
+            if (session.isRemote())
+            {
+                return OperatorResponse.refused("node '" + session.nodeName() + "' is on another machine: run the command there");
+            }
+
+            final Path socket = NodeCounter.operatorSocket(clientCore.aeronDirectory(), session.nodeId());
+
+            return new OperatorCall(session.nodeName(), request).await(socket, () ->
+            {
+                clientCore.poll();
+                clientCore.requireNotCancelled("the node may still act on the request");
+            });
+        }
+        finally
+        {
+            clientCore.guard().exit(isOutermost);
+        }
     }
 
     private Change change(

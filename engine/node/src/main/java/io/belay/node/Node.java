@@ -1,20 +1,9 @@
 package io.belay.node;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-
 import io.aeron.ErrorCode;
 import io.aeron.exceptions.RegistrationException;
+import io.belay.client.Change;
+import io.belay.client.ReloadReport;
 import io.belay.driver.DriverRefusedException;
 import io.belay.fanout.ReaderDirectory;
 import io.belay.files.cold.RebuildDirectory;
@@ -49,6 +38,19 @@ import org.agrona.SystemUtil;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
@@ -102,7 +104,8 @@ public final class Node implements AutoCloseable
     private List<MarketRoles> roles = List.of();
     private String aeronDirectory;
     private NodeFailureHandler failures;
-    private NodeWiring wiring;
+    private volatile NodeWiring wiring;
+    private volatile ReloadableConfig reloadable;
     private boolean isStartLogged;
     private boolean hasLeft;
     private boolean hasPrivateDriver;
@@ -295,6 +298,35 @@ public final class Node implements AutoCloseable
         return hasPrivateDriver;
     }
 
+    /**
+     * Enables {@link #reload}, and with it {@code belay config reload}. Thread-safe.
+     *
+     * @param source the object with whose {@link ReloadableConfig#config()} this node was launched.
+     */
+    public void enableReload(final ReloadableConfig source)
+    {
+        reloadable = source;
+    }
+
+    /**
+     * Reads the settings again, validates all of them, and applies the changes that need no restart. Blocks until they are in
+     * effect. Thread-safe. It is refused unless {@link #enableReload} has been called.
+     *
+     * @param isDryRun true to only validate the settings, and report the changes.
+     * @return the changes, or the reason for a refusal or failure.
+     */
+    public ReloadReport reload(final boolean isDryRun)
+    {
+        final NodeWiring agents = wiring;
+        if (null == agents || null == reloadable)
+        {
+            return ReloadableConfig.unfinished(Change.Ending.REFUSED,
+                "the node is starting or stopping, or is embedded in a program that has not called Node.enableReload");
+        }
+
+        return reloadable.reload(isDryRun, agents::checkReload, agents::applyReload);
+    }
+
     private void start(final LongPredicate shouldKeepWaiting)
     {
         if (FAILED_JOURNALS.contains(canonicalDirectory()))
@@ -359,7 +391,7 @@ public final class Node implements AutoCloseable
             closeLater(new NodeWiring(config, roles, instance, streams, links, journal, fsyncTimes, errors, failures));
         eventLog.onStart(lastActivityMs);
         isStartLogged = true;
-        agents.run(gauges, heartbeats, link, mark, eventLog);
+        agents.run(gauges, heartbeats, link, mark, eventLog, this::reload);
         wiring = agents;
         config.scheduling().compiler().applySetting(Loggers.lines(log));
     }

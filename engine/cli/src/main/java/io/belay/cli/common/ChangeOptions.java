@@ -1,13 +1,5 @@
 package io.belay.cli.common;
 
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.Predicate;
-
 import io.aeron.CommonContext;
 import io.belay.cli.journal.output.Format;
 import io.belay.client.BelayClient;
@@ -33,6 +25,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The options and logic shared by commands that send a request to a node: how to connect to the node, and how to print the
@@ -193,12 +194,36 @@ public final class ChangeOptions
             SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : config.aeron().get("aeron.dir");
     }
 
+    /** Selects the media driver of a configuration and its node, if any, unless the command line names others. */
+    public void selectConfiguredDriver(final Settings settings)
+    {
+        nodeName = SavedDefaults.isGiven(spec, "--node") ? nodeName :
+            settings.has("belay.node") ? settings.text("belay.node", null) : null;
+        aeronDirectory =
+            SavedDefaults.isGiven(spec, SavedDefaults.DRIVER_OPTION) ? aeronDirectory : settings.aeron().get("aeron.dir");
+    }
+
+    /** Returns the running nodes if several share the media driver and none is named, and otherwise an empty list. */
+    public List<String> nodesToChooseFrom()
+    {
+        final List<Path> directories = null == nodeName ? NodeDirectories.at(Path.of(aeronDirectory())) : List.of();
+
+        return directories.size() < 2 ? List.of() : directories.stream().filter((directory) -> !Files.notExists(directory))
+            .map(NodeStatus::readShown).filter(NodeStatus::alive).map(NodeStatus::nodeName).sorted().toList();
+    }
+
     /** Connects to the node. A missing driver or node is reported promptly, without waiting for the whole {@code --timeout}. */
     public BelayClient connect()
     {
-        if (null != nodeName)
+        return connectTo(nodeName);
+    }
+
+    /** Connects to a node of the media driver, or to its only node if the name is null. */
+    public BelayClient connectTo(final String node)
+    {
+        if (null != node)
         {
-            checkNodeName("--node", nodeName);
+            checkNodeName("--node", node);
         }
 
         final String directory = aeronDirectory();
@@ -211,9 +236,9 @@ public final class ChangeOptions
 
         final BelayClient.Context context =
             new BelayClient.Context().aeronDirectoryName(directory).clientName("belay-" + spec.name());
-        if (null != nodeName)
+        if (null != node)
         {
-            context.node(nodeName);
+            context.node(node);
         }
 
         return connect(context, System.nanoTime() + timeoutNs());

@@ -28,7 +28,7 @@ public final class DevDefaults
 
     private static final Set<String> COMMANDS = Set.of(
         "append", "read", "readers", "kv", "snapshot", "status", "cluster", "events", "handover", "promote", "assign",
-        "rebalance", "drill", "dump", "tail", "verify", "export", "engine", "site", "rejoin");
+        "rebalance", "drill", "dump", "tail", "verify", "export", "engine", "site", "rejoin", "market");
 
     /** The arguments that select a cluster, or may do so. */
     private static final Pattern SELECTING =
@@ -58,7 +58,8 @@ public final class DevDefaults
     static boolean appliesTo(final List<String> args, final Map<String, String> environment)
     {
         final boolean isOneScrape = args.equals(List.of("metrics", "--once"));
-        if (args.isEmpty() || !(isOneScrape || COMMANDS.contains(args.get(0))) ||
+        final boolean isReload = args.stream().limit(2).toList().equals(List.of("config", "reload"));
+        if (args.isEmpty() || !(isOneScrape || isReload || COMMANDS.contains(args.get(0))) ||
             args.stream().limit(2).toList().equals(List.of("kv", "serve")))
         {
             return false;

@@ -11,10 +11,10 @@ import picocli.CommandLine.Spec;
 /** {@code belay config}: the parent of the commands that check and explain settings. */
 @Command(
     name = "config",
-    header = "Checks, compares and explains settings.",
-    description = "Validates configuration files and explains settings, without starting anything. To check the machine " +
+    header = "Checks, compares, reloads and explains settings.",
+    description = "Validates and reloads configuration files, and explains settings. To check the machine " +
         "itself, use 'belay doctor'.",
-    subcommands = {ConfigCheckCommand.class, ConfigExplainCommand.class, ConfigCommand.Docs.class},
+    subcommands = {ConfigCheckCommand.class, ConfigReloadCommand.class, ConfigExplainCommand.class, ConfigCommand.Docs.class},
     mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Callable<Integer>
 {
@@ -24,7 +24,7 @@ public final class ConfigCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        throw new ParameterException(spec.commandLine(), "missing subcommand; use check, explain or docs");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use check, reload, explain or docs");
     }
 
     /** {@code belay config docs}: prints the settings reference of the manual. */

@@ -62,6 +62,7 @@ record ForegroundRun(ServicePlan plan, Set<MachineService> only, StartOptions ch
         try (ServiceLog log = new ServiceLog(command.getErr(), null == System.getenv("JOURNAL_STREAM"), logSettings);
             Supervisor supervisor = new Supervisor(plan.services(), launcher, PlannedService::isEssential, new Output(log)))
         {
+            new ReloadSignal(plan, (line) -> log.add("up", line)).install();
             boolean isAnnounced = false;
             while (!stop.isRequested())
             {

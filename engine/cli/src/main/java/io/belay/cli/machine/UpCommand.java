@@ -35,7 +35,8 @@ import java.util.concurrent.Callable;
             "Each service is a separate process. 'belay init' writes a configuration.",
         "",
         "Prints one READY line when the services have started, without waiting for other machines. A service that fails is " +
-            "restarted. SIGTERM and Ctrl-C stop all of them in order, so that the node hands its markets over."},
+            "restarted. SIGTERM and Ctrl-C stop all of them in order, so that the node hands its markets over. SIGHUP " +
+            "acts like 'belay config reload'."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the commands were printed (--dry-run), or systemd runs the services",

@@ -1,14 +1,5 @@
 package io.belay.cli.service;
 
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongPredicate;
-
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.log.ProcessLog;
@@ -19,6 +10,7 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeCoordinator;
 import io.belay.node.NodeFailure;
 import io.belay.node.NodeRefusedException;
+import io.belay.node.ReloadableConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.runtime.NodeEventLog;
@@ -31,6 +23,17 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.WARNING;
@@ -76,12 +79,17 @@ public final class NodeCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
+    /** A copy, because a running media driver sets some of its own. */
+    private final Properties systemProperties = new Properties();
+
     @Override
     @SuppressWarnings("try") // The resource only keeps the journal locked between restarts.
     public Integer call() throws Exception
     {
-        final Settings settings = Settings.load(files, System.getenv(), System.getProperties(), defineOptions.values());
-        final NodeConfig config = configOf(settings);
+        systemProperties.putAll(System.getProperties());
+        final Settings settings = Settings.load(files, System.getenv(), systemProperties, defineOptions.values());
+        final ReloadableConfig source = configOf(settings);
+        final NodeConfig config = source.config();
         settings.warnings()
             .forEach((warning) -> ProcessLog.of(spec).log(WARNING, "WARNING " + warning));
         if (printConfig)
@@ -99,23 +107,36 @@ public final class NodeCommand implements Callable<Integer>
             AutoCloseable journalLock = config.keepJournal())
         {
             final long timeoutNs = config.driverTimeoutNs();
-            NodeFailure failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessExiting() && waitedNs <= timeoutNs);
+            NodeFailure failure = run(source, coordinator, stop, (waitedNs) -> !stop.isProcessExiting() && waitedNs <= timeoutNs);
             while (null != failure && failure.isPassing() && !stop.isProcessExiting())
             {
-                failure = run(config, coordinator, stop, (waitedNs) -> !stop.isProcessExiting());
+                failure = run(source, coordinator, stop, (waitedNs) -> !stop.isProcessExiting());
             }
 
             return null == failure ? ExitCodes.OK : failure.kind().exitCode();
         }
     }
 
-    private NodeConfig configOf(final Settings settings)
+    private Settings loadAgain()
+    {
+        for (final Path file : files)
+        {
+            if (Files.exists(file) && !Files.isRegularFile(file))
+            {
+                throw new ConfigException(file + " cannot be read again: start the node with a regular file");
+            }
+        }
+
+        return Settings.load(files, System.getenv(), systemProperties, defineOptions.values());
+    }
+
+    private ReloadableConfig configOf(final Settings settings)
     {
         try
         {
             ProcessLog.configure(settings);
 
-            return NodeConfig.from(settings);
+            return new ReloadableConfig(settings, this::loadAgain);
         }
         catch (final ConfigException ex)
         {
@@ -134,12 +155,17 @@ public final class NodeCommand implements Callable<Integer>
      * @return the failure that stopped the node, or null if it was asked to stop.
      */
     private NodeFailure run(
-        final NodeConfig config, final NodeCoordinator coordinator, final StopSignal stop, final LongPredicate shouldKeepWaiting)
+        final ReloadableConfig source,
+        final NodeCoordinator coordinator,
+        final StopSignal stop,
+        final LongPredicate shouldKeepWaiting)
     {
+        final NodeConfig config = source.config();
         final AtomicReference<NodeFailure> failure = new AtomicReference<>();
         try (Node node =
             Node.launch(config, (cause) -> onFailure(cause, failure, stop), shouldKeepWaiting, coordinator))
         {
+            node.enableReload(source);
             System.gc(); // Promote start-up objects now: a collection under load then takes 2 to 10 ms instead of 35 to 95.
             config.scheduling().standaloneCompiler(config.driverProfile(), config.idle())
                 .applyDefault(Loggers.lines(ProcessLog.of(spec)));

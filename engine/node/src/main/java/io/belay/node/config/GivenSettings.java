@@ -39,6 +39,12 @@ final class GivenSettings
         return settings;
     }
 
+    /** Returns the value of a key, or null. */
+    static String valueOf(final Map<String, DriverSetting> settings, final String key)
+    {
+        return settings.containsKey(key) ? settings.get(key).value() : null;
+    }
+
     /** Returns whether a value comes from the command line or the environment of one process. */
     static boolean isOverride(final DriverSetting setting)
     {

@@ -108,7 +108,13 @@ public final class CommandRegistry implements CommandAuthoriser
         decisions.putIfAbsent(command.key(), decision);
     }
 
-    private Decision decide(final SocketChannel connection) throws IOException
+    /** Loads native code, for which the first command would otherwise wait. Call it before the socket is opened. */
+    public void prepare()
+    {
+        credentials.prepare();
+    }
+
+    Decision decide(final SocketChannel connection) throws IOException
     {
         final PeerCredentials.Peer peer = credentials.of(connection);
         if (null != peer.problem())

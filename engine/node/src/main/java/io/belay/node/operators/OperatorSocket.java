@@ -1,5 +1,12 @@
 package io.belay.node.operators;
 
+import io.belay.client.internal.OperatorRequest;
+import io.belay.client.internal.OperatorResponse;
+import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
+import io.belay.wake.SharedAccess;
+import org.agrona.CloseHelper;
+
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -12,28 +19,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-import io.belay.support.thread.Daemons;
-import io.belay.support.thread.Interrupts;
-import io.belay.wake.SharedAccess;
-import org.agrona.CloseHelper;
-
 /**
  * The Unix socket on which a client registers an operator command before it sends the command through shared memory, which does
  * not identify the writer of a message. The client writes the request and shuts down its output. The node passes the request to
- * {@link CommandRegistry}, and acknowledges it by closing the connection.
+ * {@link CommandRegistry}, and acknowledges it by closing the connection. An {@link OperatorRequest} is instead executed by
+ * {@link OperatorRequests}, and gets its response on the connection.
  * <p>
  * The socket has its own thread and uses non-blocking I/O, so a slow client does not delay others. A failure here never stops the
  * node.
  */
 public final class OperatorSocket implements AutoCloseable
 {
-    /** The maximum number of connections. When it is exceeded, the oldest connection is closed. */
+    /** The maximum number of connections that await their client. When it is exceeded, the oldest is closed. */
     static final int CONNECTIONS_MAX = 64;
 
+    private static final int PENDING_MAX = 256;
     private static final int REQUEST_BYTES_MAX = 4096;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CLOSE_TIMEOUT_MS = 500;
@@ -42,13 +51,19 @@ public final class OperatorSocket implements AutoCloseable
     private final CommandRegistry registry;
     private final Consumer<String> warnings;
     private final Deque<SocketChannel> connections = new ArrayDeque<>();
+    /** The connections whose request is being executed. */
+    private final Set<SocketChannel> pending = new HashSet<>();
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final OperatorRequests requests;
     private final Thread thread = Daemons.create("belay-operators", this::run);
     private ServerSocketChannel server;
     private Selector selector;
     private volatile boolean isClosed;
 
-    private OperatorSocket(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
+    private OperatorSocket(
+        final Path path, final CommandRegistry registry, final OperatorRequests requests, final Consumer<String> warnings)
     {
+        this.requests = requests;
         this.path = path;
         this.registry = registry;
         this.warnings = warnings;
@@ -61,7 +76,14 @@ public final class OperatorSocket implements AutoCloseable
      */
     public static OperatorSocket open(final Path path, final CommandRegistry registry, final Consumer<String> warnings)
     {
-        final OperatorSocket socket = new OperatorSocket(path, registry, warnings);
+        return open(path, registry, null, warnings);
+    }
+
+    /** Like {@link #open(Path, CommandRegistry, Consumer)}, and serves requests unless that is null. The socket closes it. */
+    public static OperatorSocket open(
+        final Path path, final CommandRegistry registry, final OperatorRequests requests, final Consumer<String> warnings)
+    {
+        final OperatorSocket socket = new OperatorSocket(path, registry, requests, warnings);
         registry.publishGroup(path);
         try
         {
@@ -108,6 +130,11 @@ public final class OperatorSocket implements AutoCloseable
         {
             try
             {
+                for (Runnable task = tasks.poll(); null != task; task = tasks.poll())
+                {
+                    task.run();
+                }
+
                 selector.select();
                 for (final SelectionKey key : selector.selectedKeys().toArray(new SelectionKey[0]))
                 {
@@ -122,6 +149,7 @@ public final class OperatorSocket implements AutoCloseable
             }
         }
 
+        pending.forEach(CloseHelper::quietClose);
         connections.forEach(CloseHelper::quietClose);
         CloseHelper.quietCloseAll(server, selector);
     }
@@ -132,9 +160,13 @@ public final class OperatorSocket implements AutoCloseable
         {
             accept();
         }
+        else if (key.isValid() && key.isWritable())
+        {
+            write((SocketChannel)key.channel(), (ByteBuffer)key.attachment());
+        }
         else if (key.isValid())
         {
-            read((SocketChannel)key.channel(), (ByteBuffer)key.attachment());
+            read(key, (ByteBuffer)key.attachment());
         }
     }
 
@@ -143,7 +175,7 @@ public final class OperatorSocket implements AutoCloseable
         final SocketChannel connection = server.accept();
         if (null != connection)
         {
-            if (CONNECTIONS_MAX == connections.size())
+            while (connections.size() >= CONNECTIONS_MAX)
             {
                 connections.remove().close();
             }
@@ -153,14 +185,27 @@ public final class OperatorSocket implements AutoCloseable
         }
     }
 
-    private void read(final SocketChannel connection, final ByteBuffer request) throws IOException
+    private void read(final SelectionKey key, final ByteBuffer request) throws IOException
     {
+        final SocketChannel connection = (SocketChannel)key.channel();
         boolean isFinished = true;
         try
         {
-            if (connection.read(request) < 0)
+            final boolean isComplete = connection.read(request) < 0;
+            final boolean needsResponse = null != requests && OperatorRequest.beginsIn(request);
+            if (isComplete && needsResponse)
+            {
+                serve(key, request.flip());
+                isFinished = false;
+            }
+            else if (isComplete)
             {
                 registry.register(connection, request.flip());
+            }
+            else if (needsResponse && REQUEST_BYTES_MAX == request.capacity() && !request.hasRemaining())
+            {
+                key.attach(ByteBuffer.allocate(OperatorRequest.BYTES_MAX).put(request.flip()));
+                isFinished = false;
             }
             else
             {
@@ -177,9 +222,74 @@ public final class OperatorSocket implements AutoCloseable
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure has become a response by then.
+    private void serve(final SelectionKey key, final ByteBuffer request) throws IOException
+    {
+        final SocketChannel connection = (SocketChannel)key.channel();
+        connection.write(ByteBuffer.wrap(new byte[]{ OperatorResponse.RECEIVED }));
+        final CompletableFuture<OperatorResponse> result = start(connection, request);
+        key.interestOps(0).attach(null);
+        connections.remove(connection);
+        pending.add(connection);
+        result.exceptionally((ex) -> OperatorResponse.failed(ex.toString())).thenAcceptAsync((response) ->
+        {
+            pending.remove(connection);
+            connections.add(connection);
+            key.interestOps(SelectionKey.OP_WRITE).attach(response.encode());
+        }, this::runLater);
+    }
+
+    private CompletableFuture<OperatorResponse> start(final SocketChannel connection, final ByteBuffer bytes) throws IOException
+    {
+        final OperatorRequest request;
+        try
+        {
+            request = OperatorRequest.decode(bytes);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            return CompletableFuture.completedFuture(
+                OperatorResponse.refused("the node does not understand the request: upgrade it to the version of the client"));
+        }
+
+        if (pending.size() >= PENDING_MAX)
+        {
+            return CompletableFuture.completedFuture(OperatorResponse.refused(
+                PENDING_MAX + " commands are in progress: try again later, and name many markets in one command"));
+        }
+
+        return requests.start(
+            request, OperatorRequest.Kind.LIST == request.kind() ? null : registry.decide(connection), this::runLater);
+    }
+
+    private void runLater(final Runnable task)
+    {
+        tasks.add(task);
+        selector.wakeup();
+    }
+
+    private void write(final SocketChannel connection, final ByteBuffer response) throws IOException
+    {
+        try
+        {
+            connection.write(response);
+        }
+        catch (final IOException ex)
+        {
+            response.limit(0); // The client has stopped waiting.
+        }
+
+        if (!response.hasRemaining())
+        {
+            connections.remove(connection);
+            connection.close();
+        }
+    }
+
     @Override
     public void close()
     {
+        CloseHelper.close(requests);
         isClosed = true;
         if (thread.isAlive())
         {

@@ -81,6 +81,18 @@ final class PeerCredentials
         }
     }
 
+    void prepare()
+    {
+        try
+        {
+            load();
+        }
+        catch (final IOException | LinkageError ignore)
+        {
+            // The first command tries again, and reports the problem.
+        }
+    }
+
     /** Binds {@code getsockopt}. The first command waits for this, so it uses jffi directly: jnr-ffi would take 200 ms longer. */
     private void load() throws IOException
     {

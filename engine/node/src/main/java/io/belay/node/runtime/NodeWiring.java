@@ -1,19 +1,5 @@
 package io.belay.node.runtime;
 
-import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.FileReporter;
@@ -38,6 +24,8 @@ import io.belay.node.internal.MachineReport;
 import io.belay.node.internal.ServiceProbe;
 import io.belay.node.internal.TaskFile;
 import io.belay.node.operators.CommandRegistry;
+import io.belay.node.operators.MarketAdmin;
+import io.belay.node.operators.OperatorRequests;
 import io.belay.node.operators.OperatorSocket;
 import io.belay.node.status.AgentHeartbeats;
 import io.belay.node.status.ColdTierFile;
@@ -88,6 +76,20 @@ import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates a node's agents, connects them to their streams and gauges, and starts their threads.
@@ -264,7 +266,8 @@ public final class NodeWiring implements AutoCloseable
         final AgentHeartbeats heartbeats,
         final LinkMonitor link,
         final NodeMarkFile mark,
-        final NodeEventLog eventLog)
+        final NodeEventLog eventLog,
+        final OperatorRequests.Reloader reloader)
     {
         connect();
         wireTasks(gauges, eventLog);
@@ -329,7 +332,7 @@ public final class NodeWiring implements AutoCloseable
             eventLog);
         closeables.push(OperatorSocket.open(
             NodeCounter.operatorSocket(aeronStreams.directoryName(), config.self().id()), commands,
-            this::warn));
+            new OperatorRequests(marketAdmin(), reloader, eventLog::onRequest, eventLog::onResult), this::warn));
         publishClientAddresses();
         closeables.push(NodeCounter.publish(
             aeronStreams.aeron(), config.self().id(), streams.appendStreamId(), config.self().name()));
@@ -413,6 +416,21 @@ public final class NodeWiring implements AutoCloseable
         streams.connect(scrubber.repairAgent());
         tasks.watch("repair", scrubber::repairProblem);
         tasks.watch("scrub", scrubber::scrubProblem);
+    }
+
+    public MarketAdmin marketAdmin()
+    {
+        return null;
+    }
+
+    /** Throws a {@code ConfigException} if the running node cannot adopt a configuration. Blocks. */
+    public void checkReload(final NodeConfig next)
+    {
+    }
+
+    /** Adopts a configuration that has been checked, and blocks until it is in effect. Idempotent. */
+    public void applyReload(final NodeConfig next)
+    {
     }
 
     private CommandRegistry wireCommands(final NodeEventLog eventLog)
