@@ -64,6 +64,8 @@ public enum MarketField
     FOLLOWERS(27),
     /** The number of times that this node, as the owner, has made a follower the standby after a failure. */
     UNPLANNED_SWAPS(28),
+    /** The sum of 1 if the market is closed, 2 if it was created twice, and 4 for a few seconds after its creation. */
+    LIST_STATE(29),
     /** The id of the market's owner as known to this node; 0 if there is none. */
     OWNER_NODE(20),
     /** The id of the market's standby, even if the standby is currently unavailable; 0 if there is none. */

@@ -1,71 +1,45 @@
 package io.belay.node;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import java.io.File;
-import java.nio.MappedByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
-
 import io.belay.journal.ReadPermission;
 import io.belay.node.status.StatusFileMapper;
-import io.belay.replication.log.OwnerState;
 import io.belay.support.api.Internal;
 import io.belay.transport.SharedFile;
-import io.belay.wire.Epoch;
-import org.agrona.BitUtil;
+import io.belay.wire.MarketId;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.File;
+import java.nio.MappedByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+import static io.belay.node.MarketTableLayout.FIELDS;
+import static io.belay.node.MarketTableLayout.HEADER_LENGTH;
+import static io.belay.node.MarketTableLayout.SLOT_FIELDS;
+
 /**
  * Publishes the status of a node's markets to other processes, in a memory-mapped file in the media driver's directory.
- * <pre>
- *   0         4      8          12          16         24          28          64
- *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
- *  | version | rows | row      | number of | instance | offset of | offset of | row |     | names | shadow |
- *  |         |      | length   | fields    |          | names     | shadows   |     |     |       |        |
- *  +---------+------+----------+-----------+----------+-----------+-----------+-----+- - -+-------+--------+- - -
- *
- *  32:     int32 number of follower slots | int32 offset of the sites, which are encoded as the names are; 0 for none
- *  row:    int64 value of each field | int64 market id | int32 length and UTF-8 of the market's name
- *  names:  int32 count | for each node or coordinator: int32 id | int32 length and UTF-8 of its name
- *  shadow: int64 value of each field | int64 sequence
- *  slot:   int64 node id, or 0 if unused | int64 state | int64 txid | int64 lag | int64 lag in ns | int64 silence in ns
- * </pre>
- * The follower slots are the last fields of a row, so that releases up to 0.3.0 skip them.
+ * {@link MarketTableLayout} has the format.
  * <p>
- * Each row is updated atomically, by a variant of a seqlock. The writer prepares the values in the row's shadow, makes the
- * sequence odd, copies the values to the row, and makes the sequence even. A reader reads the shadow if the sequence is odd and
- * the row if it is even, and retries if the sequence has changed. One of the two is always complete, so a reader never waits for
- * a writer that has paused or died. Releases up to 4599dc31 have no shadows and write 0 as their offset, as does a node's status
- * report.
+ * Released readers expect rows without gaps, whose names never change, but they map the file again for each read. The table
+ * therefore only appends to a file. To grow, to reuse the space of removed rows, or to change the nodes, it writes a new file and
+ * renames it. Its methods are thread-safe, may block on that, and throw {@link NodeRefusedException} if there is no space.
  * <p>
- * All values are little-endian. Aeron counters are unsuitable, because a driver has only 8,192 of them and allocates each with a
+ * Aeron counters are unsuitable, because a driver has only 8,192 of them and allocates each with a
  * round trip: a thousand markets would exhaust them and take twenty seconds to start. The file is not in the node directory,
  * because a write there could block while the journal fsyncs the same disk.
  */
 @Internal
 public final class MarketTable
 {
-    private static final int VERSION = 1;
-    private static final int ROWS_OFFSET = 4;
-    private static final int ROW_LENGTH_OFFSET = 8;
-    private static final int FIELDS_OFFSET = 12;
-    private static final int INSTANCE_OFFSET = 16;
-    private static final int NAMES_OFFSET = 24;
-    private static final int SHADOWS_OFFSET = 28;
-    private static final int SLOTS_OFFSET = 32;
-    private static final int SITES_OFFSET = 36;
-    private static final int HEADER_LENGTH = 64;
-    private static final int SLOT_FIELDS = 6;
-
     /** The values of {@link MarketField#FOLLOWERS} for a market that has followers. */
     public static final int HAS_FOLLOWERS = 1;
     public static final int IS_FOLLOWER = 2;
@@ -74,13 +48,28 @@ public final class MarketTable
     public static final int STANDBY_OPENED = 1;
     /** The code of a derived field. Its offset lies beyond the end of the table, so an attempt to set the field fails. */
     public static final int DERIVED = Integer.MAX_VALUE / Long.BYTES;
-    private static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> DERIVED != field.code).count();
+    /** The flags in {@link MarketField#LIST_STATE}. */
+    public static final int CLOSED = 1;
+    public static final int CONFLICTING = 2;
+    public static final int JUST_CREATED = 4;
 
-    private final UnsafeBuffer buffer;
-    private final int rowLength;
-    /** The length of the values in a row or a shadow, including the follower slots. */
-    private final int valuesLength;
-    private int rows;
+    private static final int ROWS_MIN = 16;
+
+    private final File file;
+    private final long instance;
+    private final int capacity;
+    private final Set<Row> rows = new LinkedHashSet<>();
+    /** The most followers that any row has had. */
+    private final AtomicInteger followersMax = new AtomicInteger();
+    private final UnsafeBuffer report = new UnsafeBuffer(new byte[0]);
+    private Map<Integer, String> names;
+    private Map<Integer, String> sites;
+    private int slots;
+    private int nameLengthMax;
+    private UnsafeBuffer buffer;
+    /** The number of rows for which the file has room, and the number that it has, including removed ones. */
+    private int room;
+    private int used;
 
     /**
      * The contents of the table, as read by another process.
@@ -93,34 +82,43 @@ public final class MarketTable
     public record Contents(List<NodeStatus.Market> markets, Map<Integer, String> names, Map<String, Long> sequences)
     {
         public static final Contents EMPTY = new Contents(List.of(), Map.of(), Map.of());
+
+        /** Returns whether there was a table. It may have no markets, but then it still names its node. */
+        public boolean exists()
+        {
+            return !markets.isEmpty() || !names.isEmpty();
+        }
     }
 
     /** The row of one market. Only one thread at a time may write to it. */
     public final class Row
     {
-        private final int index;
-        private final int shadow;
-        private int followerCount;
+        /** Guards the row's location. Only the table waits for it. */
+        private final Lock lock = new ReentrantLock();
+        private final long marketId;
+        private final byte[] name;
+        private long[] values = new long[FIELDS + slots * SLOT_FIELDS];
+        private int length = FIELDS;
+        /** Null once the row is removed. */
+        private UnsafeBuffer mapping;
+        private int index;
 
-        private Row(final int index)
+        private Row(final long marketId, final String name)
         {
-            this.index = index;
-            shadow = shadowOffset(buffer, index);
+            this.marketId = marketId;
+            this.name = name.getBytes(StandardCharsets.UTF_8);
         }
 
         /** Sets a value, which readers see after the next {@link #publish}. */
         public void set(final MarketField field, final long value)
         {
-            buffer.putLongRelease(shadow + field.code * Long.BYTES, value);
+            values[field.code] = value;
         }
 
         /** Removes the followers, like {@link #set}. */
         public void clearFollowers()
         {
-            while (followerCount > 0)
-            {
-                buffer.putLongRelease(slotOffset(--followerCount), 0);
-            }
+            length = FIELDS;
         }
 
         /** Adds a follower, like {@link #set}. The values are those of {@link MarketFollower}. */
@@ -132,46 +130,66 @@ public final class MarketTable
             final long lagNs,
             final long silentNs)
         {
-            final int offset = slotOffset(followerCount++);
-            assert offset < shadow + valuesLength : "no slot for follower " + followerCount;
-            buffer.putLongRelease(offset, nodeId);
-            buffer.putLongRelease(offset + Long.BYTES, state.code);
-            buffer.putLongRelease(offset + 2 * Long.BYTES, txid);
-            buffer.putLongRelease(offset + 3 * Long.BYTES, lag);
-            buffer.putLongRelease(offset + 4 * Long.BYTES, lagNs);
-            buffer.putLongRelease(offset + 5 * Long.BYTES, silentNs);
+            if (length == values.length) // A reload has added a node.
+            {
+                values = Arrays.copyOf(values, length + SLOT_FIELDS);
+            }
+            values[length++] = nodeId;
+            values[length++] = state.code;
+            values[length++] = txid;
+            values[length++] = lag;
+            values[length++] = lagNs;
+            values[length++] = silentNs;
+            followersMax.accumulateAndGet((length - FIELDS) / SLOT_FIELDS, Math::max);
         }
 
-        private int slotOffset(final int slot)
-        {
-            return shadow + (FIELDS + slot * SLOT_FIELDS) * Long.BYTES;
-        }
-
-        /** Publishes the values atomically. The first call makes the row visible, and must precede the next {@link #add}. */
+        /**
+         * Publishes the values atomically. The first call makes the row visible. Never blocks: if the row is just being moved to
+         * a new file, the next call publishes them.
+         */
         public void publish()
         {
-            final int offset = HEADER_LENGTH + index * rowLength;
-            final long sequence = buffer.getLong(shadow + valuesLength);
-            buffer.putLongRelease(shadow + valuesLength, sequence + 1);
-            for (int i = 0; i < valuesLength; i += Long.BYTES)
+            if (lock.tryLock())
             {
-                buffer.putLongRelease(offset + i, buffer.getLong(shadow + i));
+                try
+                {
+                    if (null != mapping)
+                    {
+                        MarketTableLayout.publish(mapping, index, values, length);
+                    }
+                }
+                finally
+                {
+                    lock.unlock();
+                }
             }
+        }
 
-            buffer.putLongRelease(shadow + valuesLength, sequence + 2);
-            if (0 == sequence)
+        private void moveTo(final UnsafeBuffer target, final int targetIndex)
+        {
+            lock.lock();
+            try
             {
-                buffer.putIntRelease(ROWS_OFFSET, index + 1);
+                if (null != mapping && null != target)
+                {
+                    MarketTableLayout.move(mapping, index, target, targetIndex);
+                }
+                mapping = target;
+                index = targetIndex;
+            }
+            finally
+            {
+                lock.unlock();
             }
         }
     }
 
-    /** The garbage collector unmaps the file. Unmapping it explicitly would be unsafe while an agent can still set a value. */
-    private MarketTable(final UnsafeBuffer buffer, final int rowLength)
+    /** The garbage collector unmaps the last file, because an agent may publish for as long as it has a row. */
+    private MarketTable(final File file, final long instance, final int capacity)
     {
-        this.buffer = buffer;
-        this.rowLength = rowLength;
-        valuesLength = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN) * Long.BYTES;
+        this.file = file;
+        this.instance = instance;
+        this.capacity = capacity;
     }
 
     private static File file(final String aeronDirectory, final int nodeId)
@@ -192,7 +210,7 @@ public final class MarketTable
         final List<String> names,
         final Map<Integer, String> peerNames)
     {
-        return create(aeronDirectory, nodeId, instance, names, peerNames, Map.of(), 0);
+        return create(aeronDirectory, nodeId, instance, names.size(), peerNames, Map.of());
     }
 
     /**
@@ -210,71 +228,129 @@ public final class MarketTable
         final Map<Integer, String> sites,
         final int slots)
     {
-        final int fields = FIELDS + slots * SLOT_FIELDS;
-        final File file = file(aeronDirectory, nodeId);
-        final int longest = names.stream().mapToInt((name) -> name.getBytes(StandardCharsets.UTF_8).length)
-            .max().orElse(0);
-        final int rowLength = BitUtil.align((fields + 1) * Long.BYTES + Integer.BYTES + longest, BitUtil.CACHE_LINE_LENGTH);
-        final int namesOffset = HEADER_LENGTH + names.size() * rowLength;
-        final int sitesOffset = namesOffset + lengthOf(peerNames);
-        final int shadowsOffset = BitUtil.align(sitesOffset + lengthOf(sites), Long.BYTES);
-        final UnsafeBuffer buffer =
-            new UnsafeBuffer(StatusFileMapper.create(file, shadowsOffset + (long)names.size() * (fields + 1) * Long.BYTES));
-        buffer.putInt(SHADOWS_OFFSET, shadowsOffset, LITTLE_ENDIAN);
-        buffer.putInt(NAMES_OFFSET, namesOffset, LITTLE_ENDIAN);
-        putNames(buffer, namesOffset, peerNames);
-        buffer.putInt(SITES_OFFSET, sitesOffset, LITTLE_ENDIAN);
-        putNames(buffer, sitesOffset, sites);
-        buffer.putInt(SLOTS_OFFSET, slots, LITTLE_ENDIAN);
-        buffer.putInt(ROW_LENGTH_OFFSET, rowLength, LITTLE_ENDIAN);
-        buffer.putInt(FIELDS_OFFSET, fields, LITTLE_ENDIAN);
-        buffer.putLong(INSTANCE_OFFSET, instance, LITTLE_ENDIAN);
-        buffer.putIntRelease(0, VERSION);
+        final MarketTable table = new MarketTable(file(aeronDirectory, nodeId), instance, names.size());
+        table.slots = slots;
+        table.setNodes(peerNames, sites);
 
-        return new MarketTable(buffer, rowLength);
+        return table;
     }
 
-    private static int lengthOf(final Map<Integer, String> names)
+    /**
+     * Creates an empty table, in which each row has a follower slot for each node.
+     *
+     * @param capacity the most markets at a time. The size of the file depends only on those that are added.
+     */
+    public static MarketTable create(
+        final String aeronDirectory,
+        final int nodeId,
+        final long instance,
+        final int capacity,
+        final Map<Integer, String> peerNames,
+        final Map<Integer, String> sites)
     {
-        return Integer.BYTES +
-            names.values().stream().mapToInt((name) -> 2 * Integer.BYTES + name.getBytes(StandardCharsets.UTF_8).length).sum();
+        final MarketTable table = new MarketTable(file(aeronDirectory, nodeId), instance, capacity);
+        table.setNodes(peerNames, sites);
+
+        return table;
     }
 
-    private static void putNames(final UnsafeBuffer buffer, final int offset, final Map<Integer, String> names)
+    /** Replaces the names and the sites. Call this before a new node becomes a follower. */
+    public synchronized void setNodes(final Map<Integer, String> peerNames, final Map<Integer, String> nodeSites)
     {
-        buffer.putInt(offset, names.size(), LITTLE_ENDIAN);
-        int next = offset + Integer.BYTES;
-        for (final Map.Entry<Integer, String> named : names.entrySet())
+        names = Map.copyOf(peerNames);
+        sites = Map.copyOf(nodeSites);
+        slots = Math.max(slots, (int)names.keySet().stream().filter((id) -> id > 0).count());
+        replaceFile(rows.size());
+    }
+
+    /**
+     * Adds the row of a market.
+     *
+     * @throws IllegalStateException if the table has reached its capacity.
+     */
+    public synchronized Row add(final long marketId, final String marketName)
+    {
+        reserve(1);
+        final Row row = new Row(marketId, marketName);
+        nameLengthMax = Math.max(nameLengthMax, row.name.length);
+        MarketTableLayout.hide(buffer, used);
+        MarketTableLayout.append(buffer, used, marketId, row.name);
+        row.moveTo(buffer, used++);
+        rows.add(row);
+
+        return row;
+    }
+
+    /** Makes sure that the given number of calls of {@link #add} succeed, if they follow directly. */
+    public synchronized void reserve(final int count)
+    {
+        if (rows.size() + count > capacity)
         {
-            buffer.putInt(next, named.getKey(), LITTLE_ENDIAN);
-            next += Integer.BYTES + buffer.putStringUtf8(next + Integer.BYTES, named.getValue(), LITTLE_ENDIAN);
+            throw new IllegalStateException("a node cannot have more than " + capacity + " markets; see belay.markets.max");
+        }
+        if (used + count > room)
+        {
+            replaceFile(rows.size() + count);
         }
     }
 
-    /** Reads the names or the sites that a header field locates. The result is empty for a node of an earlier version. */
-    private static Map<Integer, String> names(final UnsafeBuffer buffer, final int headerOffset)
+    /** Removes a row, whose later updates are ignored. Released tools show it without a role until {@link #compact}. */
+    public synchronized void remove(final Row row)
     {
-        final Map<Integer, String> names = new HashMap<>();
-        final int offset = buffer.getInt(headerOffset, LITTLE_ENDIAN);
-        final int count = 0 == offset ? 0 : buffer.getInt(offset, LITTLE_ENDIAN);
-        int next = offset + Integer.BYTES;
-        for (int i = 0; i < count; i++)
+        if (rows.remove(row))
         {
-            names.put(buffer.getInt(next, LITTLE_ENDIAN), buffer.getStringUtf8(next + Integer.BYTES, LITTLE_ENDIAN));
-            next += 2 * Integer.BYTES + buffer.getInt(next + Integer.BYTES, LITTLE_ENDIAN);
+            row.moveTo(null, row.index);
+            MarketTableLayout.hide(buffer, row.index);
         }
-
-        return Map.copyOf(names);
     }
 
-    /** Adds the row of a market. Call this before the agents start. */
-    public Row add(final long marketId, final String marketName)
+    /** Frees the space of the removed rows, if there are any. This copies all other rows, so call it once after a batch. */
+    public synchronized void compact()
     {
-        final int offset = HEADER_LENGTH + rows * rowLength;
-        buffer.putLong(offset + valuesLength, marketId, LITTLE_ENDIAN);
-        buffer.putStringUtf8(offset + valuesLength + Long.BYTES, marketName, LITTLE_ENDIAN);
+        if (used > rows.size())
+        {
+            replaceFile(rows.size());
+        }
+    }
 
-        return new Row(rows++);
+    private void replaceFile(final int count)
+    {
+        final int nextRoom = Math.min(capacity, Math.max(ROWS_MIN, count + count / 2));
+        final MarketTableLayout layout = new MarketTableLayout(nextRoom, slots, MarketId.NAME_LENGTH_MAX, names, sites);
+        final File nextFile = new File(file + ".next");
+        UnsafeBuffer unused = null;
+        try
+        {
+            final UnsafeBuffer next = new UnsafeBuffer(StatusFileMapper.create(nextFile, layout.length(true)));
+            unused = next;
+            layout.format(next, instance, true);
+            final int[] indexes = rows.stream().mapToInt((row) -> row.index).toArray();
+            int index = 0;
+            for (final Row row : rows)
+            {
+                MarketTableLayout.append(next, index, row.marketId, row.name);
+                row.moveTo(next, index++);
+            }
+
+            if (!nextFile.renameTo(file))
+            {
+                rows.forEach((row) -> row.moveTo(buffer, indexes[row.index]));
+                throw new NodeRefusedException(
+                    NodeFailure.Kind.NOT_USABLE, file + " cannot be replaced. Check the permissions", null);
+            }
+            unused = buffer;
+            buffer = next;
+            room = nextRoom;
+            used = index;
+        }
+        finally
+        {
+            IoUtil.delete(nextFile, true);
+            if (null != unused)
+            {
+                IoUtil.unmap(unused.byteBuffer());
+            }
+        }
     }
 
     /**
@@ -293,10 +369,8 @@ public final class MarketTable
         try
         {
             final UnsafeBuffer buffer = new UnsafeBuffer(mapping);
-            final boolean isCurrent =
-                VERSION == buffer.getIntVolatile(0) && instance == buffer.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
 
-            return isCurrent ? contents(buffer) : Contents.EMPTY;
+            return MarketTableLayout.isOf(buffer, instance) ? MarketTableLayout.contents(buffer) : Contents.EMPTY;
         }
         finally
         {
@@ -304,69 +378,28 @@ public final class MarketTable
         }
     }
 
-    /** Copies a consistent version of each row, without the shadows, and returns the length in bytes. Does not allocate. */
-    public int copyTo(final MutableDirectBuffer target, final int offset)
+    /** Copies a consistent version of each visible row, without the shadows, and returns the length in bytes. */
+    public synchronized int copyTo(final MutableDirectBuffer target, final int offset)
     {
-        final int length = buffer.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN);
-        target.putBytes(offset, buffer, 0, length);
-        target.putInt(offset + SHADOWS_OFFSET, 0);
-        for (int i = 0; i < rows; i++)
+        final MarketTableLayout layout = new MarketTableLayout(rows.size(), followersMax.get(), nameLengthMax, names, sites);
+        final int length = layout.length(false);
+        if (report.capacity() < length)
         {
-            copyValues(buffer, i, target, offset + HEADER_LENGTH + i * rowLength);
+            report.wrap(new byte[length + length / 2]);
         }
+        report.setMemory(0, length, (byte)0);
+        layout.format(report, instance, false);
+        int index = 0;
+        for (final Row row : rows)
+        {
+            if (MarketTableLayout.copyRow(buffer, row.index, report, index))
+            {
+                MarketTableLayout.append(report, index++, row.marketId, row.name);
+            }
+        }
+        target.putBytes(offset, report, 0, length);
 
         return length;
-    }
-
-    private static int shadowOffset(final UnsafeBuffer table, final int index)
-    {
-        return table.getInt(SHADOWS_OFFSET, LITTLE_ENDIAN) +
-            index * (table.getInt(FIELDS_OFFSET, LITTLE_ENDIAN) + 1) * Long.BYTES;
-    }
-
-    private static boolean hasShadows(final UnsafeBuffer table)
-    {
-        return 0 != table.getInt(SHADOWS_OFFSET);
-    }
-
-    /** Copies the values of a row. If the table has no shadows, the best available check is that two reads agree. */
-    private static void copyValues(final UnsafeBuffer table, final int index, final MutableDirectBuffer target, final int to)
-    {
-        final int row = HEADER_LENGTH + index * table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
-        final int fields = table.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
-        if (!hasShadows(table))
-        {
-            while (copyFields(table, row, fields, target, to))
-            {
-                Thread.onSpinWait();
-            }
-
-            return;
-        }
-
-        final int shadow = shadowOffset(table, index);
-        long sequence;
-        do
-        {
-            sequence = table.getLongVolatile(shadow + fields * Long.BYTES);
-            copyFields(table, 0 == (sequence & 1) ? row : shadow, fields, target, to);
-        }
-        while (sequence != table.getLongVolatile(shadow + fields * Long.BYTES));
-    }
-
-    /** Returns whether the target has changed. */
-    private static boolean copyFields(
-        final UnsafeBuffer table, final int from, final int fields, final MutableDirectBuffer target, final int to)
-    {
-        boolean isChanged = false;
-        for (int i = 0; i < fields; i++)
-        {
-            final long value = table.getLongVolatile(from + i * Long.BYTES);
-            isChanged |= value != target.getLong(to + i * Long.BYTES);
-            target.putLong(to + i * Long.BYTES, value);
-        }
-
-        return isChanged;
     }
 
     /**
@@ -378,84 +411,11 @@ public final class MarketTable
     public static Contents decode(final byte[] bytes)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        if (VERSION != buffer.getInt(0, LITTLE_ENDIAN) || buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) < HEADER_LENGTH)
+        if (!MarketTableLayout.isValid(buffer))
         {
             throw new IllegalArgumentException("the data is not a valid market table");
         }
 
-        return contents(buffer);
-    }
-
-    private static Contents contents(final UnsafeBuffer buffer)
-    {
-        final List<NodeStatus.Market> markets = new ArrayList<>();
-        final int rows = buffer.getIntVolatile(ROWS_OFFSET);
-        final int rowLength = buffer.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN);
-        final int fields = buffer.getInt(FIELDS_OFFSET, LITTLE_ENDIAN);
-        final Map<Integer, String> names = names(buffer, NAMES_OFFSET);
-        final Map<Integer, String> sites = names(buffer, SITES_OFFSET);
-        final int namedFields = fields - SLOT_FIELDS * buffer.getInt(SLOTS_OFFSET, LITTLE_ENDIAN);
-        final Map<String, Long> sequences = new HashMap<>();
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[Math.min(fields, buffer.capacity() / Long.BYTES) * Long.BYTES]);
-        for (int i = 0; i < rows; i++)
-        {
-            final int offset = HEADER_LENGTH + i * rowLength;
-            final long sequence = hasShadows(buffer) ? buffer.getLongVolatile(shadowOffset(buffer, i) + fields * Long.BYTES) : 0;
-            copyValues(buffer, i, copy, 0);
-            final Map<MarketField, Long> values = new EnumMap<>(MarketField.class);
-            for (final MarketField field : MarketField.values())
-            {
-                if (field.code < Math.min(namedFields, FIELDS))
-                {
-                    values.put(field, copy.getLong(field.code * Long.BYTES));
-                }
-            }
-
-            final int idOffset = offset + fields * Long.BYTES;
-            final String name = buffer.getStringUtf8(idOffset + Long.BYTES, LITTLE_ENDIAN);
-            final NodeStatus.Market market = new NodeStatus.Market(
-                name, buffer.getLong(idOffset, LITTLE_ENDIAN), values, names, followers(copy, namedFields, names, sites));
-            if (!hasShadows(buffer) && isPremature(market))
-            {
-                values.put(MarketField.STATE, (long)(market.isOwner() ? OwnerState.ESTABLISHING.code() : STANDBY_OPENED));
-            }
-
-            markets.add(market);
-            if (0 != sequence)
-            {
-                sequences.put(name, sequence);
-            }
-        }
-
-        markets.sort(Comparator.comparing(NodeStatus.Market::name));
-
-        return new Contents(markets, names, sequences);
-    }
-
-    private static List<MarketFollower> followers(
-        final UnsafeBuffer row, final int namedFields, final Map<Integer, String> names, final Map<Integer, String> sites)
-    {
-        final List<MarketFollower> followers = new ArrayList<>();
-        for (int at = namedFields * Long.BYTES; at < row.capacity() && 0 != row.getLong(at); at += SLOT_FIELDS * Long.BYTES)
-        {
-            final int nodeId = (int)row.getLong(at);
-            final String site = sites.getOrDefault(nodeId, "");
-            final String ownerSite = sites.getOrDefault((int)row.getLong(MarketField.OWNER_NODE.code * Long.BYTES), "");
-            followers.add(new MarketFollower(names.getOrDefault(nodeId, "id-" + nodeId), site, !site.equals(ownerSite),
-                MarketFollower.State.of(row.getLong(at + Long.BYTES)), row.getLong(at + 2 * Long.BYTES),
-                row.getLong(at + 3 * Long.BYTES), row.getLong(at + 4 * Long.BYTES), row.getLong(at + 5 * Long.BYTES)));
-        }
-
-        followers.sort(Comparator.comparing(MarketFollower::name));
-
-        return List.copyOf(followers);
-    }
-
-    /** Releases up to 4599dc31 may publish a market as healthy one refresh before they publish the nodes of its epoch. */
-    private static boolean isPremature(final NodeStatus.Market market)
-    {
-        return market.values().containsKey(MarketField.STANDBY_NODE) && !market.isSpare() && market.isWell() && 2 == market.w() &&
-            (market.standby().isEmpty() || market.standby().equals(market.owner()) ||
-            Epoch.nodeId(market.epoch()) != market.values().get(MarketField.OWNER_NODE));
+        return MarketTableLayout.contents(buffer);
     }
 }

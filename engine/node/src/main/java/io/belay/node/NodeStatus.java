@@ -206,6 +206,38 @@ public record NodeStatus(
         }
 
         /**
+         * Returns whether the market has been closed. It keeps its role and its state, and can be healthy.
+         *
+         * @return true if the market accepts no more appends.
+         */
+        public boolean isClosed()
+        {
+            return 0 != (value(MarketField.LIST_STATE) & MarketTable.CLOSED);
+        }
+
+        /**
+         * Returns whether the market was closed because it was created twice, with different placements or names.
+         *
+         * @return true if an operator has to replace the market.
+         */
+        public boolean isConflicting()
+        {
+            return 0 != (value(MarketField.LIST_STATE) & MarketTable.CONFLICTING);
+        }
+
+        /**
+         * Returns whether the market was created in the last few seconds, and has not failed. Its replicas, followers and backup
+         * may not have reported yet.
+         *
+         * @return true if it is too early to judge the market's health.
+         */
+        public boolean isJustCreated()
+        {
+            return 0 != (value(MarketField.LIST_STATE) & MarketTable.JUST_CREATED) && !isConflicting() && !isShortOfDisks() &&
+                (isWell() || state().matches("WAITING|OPEN.*|ESTABLISHING") || (isFollower() && "BEHIND".equals(state())));
+        }
+
+        /**
          * Returns this node's role in the market.
          *
          * @return "owner", "standby", "follower", or "-" for none of them.

@@ -1,27 +1,36 @@
 package io.belay.node;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
-
 import io.belay.wire.Epoch;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Readers of a row see one published version, whatever the writer does. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -30,6 +39,7 @@ class MarketTableTest
     private static final List<MarketField> FIELDS =
         Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).toList();
     private static final int FIRST_ROW = 64;
+    private static final int SHADOWS_OFFSET = 28;
     private static final int VERSIONS_TO_SEE = 2_000;
 
     @TempDir
@@ -118,7 +128,12 @@ class MarketTableTest
 
         final UnsafeBuffer file =
             new UnsafeBuffer(IoUtil.mapExistingFile(directory.resolve("belay-node-1.markets").toFile(), "table"));
-        file.getAndAddLong(file.capacity() - Long.BYTES, 1); // The steps of publish(), one by one.
+        for (int i = 0; i < FIELDS.size(); i++) // The steps of publish(), one by one.
+        {
+            file.putLong(file.getInt(SHADOWS_OFFSET) + i * Long.BYTES, 101);
+            assertEquals(100, readVersion(isReport));
+        }
+        file.getAndAddLong(file.capacity() - Long.BYTES, 1);
         for (int i = 0; i < FIELDS.size(); i++)
         {
             assertEquals(101, readVersion(isReport));
@@ -142,5 +157,90 @@ class MarketTableTest
         row.set(MarketField.STANDBY_NODE, standby);
         row.publish();
         assertEquals(expected, read(true).get(0).state());
+    }
+
+    @Test
+    void shouldRefuseARowBeyondTheCapacityUntilOneIsRemoved()
+    {
+        assertThrows(IllegalStateException.class, () -> table.add(2, "ETH-USD"));
+        table.remove(row);
+        row.publish();
+        assertEquals(List.of(), read(false));
+        assertTrue(MarketTable.read(directory.toString(), 1, 7).exists());
+
+        table.add(2, "E".repeat(64)).publish();
+        setAll(100);
+        row.publish();
+        assertEquals(0, readVersion(false));
+        assertEquals("E".repeat(64), read(true).get(0).name());
+    }
+
+    @Test
+    void shouldKeepPublishingIfANewFileCannotBeWritten() throws IOException
+    {
+        Files.createDirectories(directory.resolve("belay-node-1.markets.next/obstacle"));
+        assertThrows(NodeRefusedException.class, () -> table.setNodes(Map.of(1, "alpha"), Map.of()));
+        setAll(100);
+        row.publish();
+        assertEquals(100, readVersion(false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldShowFollowersOnAddedNodes(final boolean isReport)
+    {
+        setAll(100);
+        row.publish();
+        table.setNodes(Map.of(1, "a", 2, "b", 3, "c", 4, "d"), Map.of(4, "far"));
+        assertEquals(100, readVersion(isReport));
+
+        List.of(2, 3, 4).forEach((id) -> row.addFollower(id, MarketFollower.State.FOLLOWING, 0, 0, 0, 0));
+        row.publish();
+        assertEquals(List.of("b", "c", "dfar"),
+            read(isReport).get(0).followers().stream().map((each) -> each.name() + each.site()).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNeitherMixNorLoseRowsWhileOthersAreAddedAndRemoved(final boolean isReport)
+    {
+        table = MarketTable.create(directory.toString(), 1, 7, 100_000, Map.of(1, "alpha"), Map.of());
+        final File file = directory.resolve("belay-node-1.markets").toFile();
+        final long emptyLength = file.length();
+        row = table.add(1, "A");
+        row.publish();
+        final CompletableFuture<Void> churn = CompletableFuture.runAsync(this::churn);
+        long last = 0;
+        while (!churn.isDone())
+        {
+            row.set(MarketField.TXID, last + 1);
+            row.publish();
+            final List<NodeStatus.Market> markets = read(isReport);
+            assertEquals("A", markets.get(0).name());
+            assertTrue(markets.get(0).txid() >= last);
+            last = markets.get(0).txid();
+            markets.stream().skip(1).forEach((market) -> assertEquals("M" + market.txid(), market.name()));
+        }
+        churn.join();
+
+        assertEquals(emptyLength, file.length());
+        assertTrue(emptyLength < 16 << 10);
+    }
+
+    private void churn()
+    {
+        final Deque<MarketTable.Row> added = new ArrayDeque<>();
+        for (int id = 2; id < 10_000; id++)
+        {
+            added.add(table.add(id, "M" + id));
+            added.getLast().set(MarketField.TXID, id);
+            added.getLast().publish();
+            if (added.size() > 40)
+            {
+                table.remove(added.remove());
+            }
+        }
+        added.forEach(table::remove);
+        table.compact();
     }
 }

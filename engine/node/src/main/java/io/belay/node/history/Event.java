@@ -64,7 +64,13 @@ public record Event(
         /** Another node has become the standby of markets with followers. The duration is the last pause of their appends. */
         SWAP,
         /** The state of a follower has changed. If it has caught up, the duration is that of its problem. */
-        FOLLOWER;
+        FOLLOWER,
+        /** The running node has added markets, after a command or a reload. */
+        CREATED,
+        /** The node has learnt that markets are closed. */
+        CLOSED,
+        /** The node has deleted markets. */
+        DELETED;
 
         /** Returns the name under which this kind is stored and printed. */
         public String storedName()

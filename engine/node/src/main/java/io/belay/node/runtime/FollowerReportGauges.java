@@ -18,7 +18,7 @@ final class FollowerReportGauges
     private final OwnerView owner;
     private final Listener listener;
     /** In the order of the reports. */
-    private final Member[] members;
+    private Member[] members = new Member[0];
     private long ownedSinceNs;
 
     /** Receives the lasting changes of a follower's state. */
@@ -30,6 +30,7 @@ final class FollowerReportGauges
 
     private static final class Member
     {
+        private final int nodeId;
         /** Null while the node is the standby, or is becoming it. */
         private State state;
         private long stateSinceNs;
@@ -37,14 +38,18 @@ final class FollowerReportGauges
         private long problemSinceNs;
         private boolean isMute;
         private long muteSinceNs;
+
+        Member(final int nodeId)
+        {
+            this.nodeId = nodeId;
+        }
     }
 
-    FollowerReportGauges(final OwnerView owner, final int memberCount, final Listener listener)
+    FollowerReportGauges(final OwnerView owner, final Listener listener)
     {
         this.owner = owner;
         this.listener = listener;
-        members = new Member[memberCount];
-        Arrays.setAll(members, (i) -> new Member());
+        matchMembers(owner.followerReports());
     }
 
     static State stateOf(final FollowerState reported)
@@ -76,6 +81,7 @@ final class FollowerReportGauges
     void write(final MarketTable.Row row, final long nowNs)
     {
         final FollowerReport[] reports = owner.followerReports();
+        matchMembers(reports);
         for (int i = 0; i < reports.length; i++)
         {
             final FollowerReport report = reports[i];
@@ -92,6 +98,26 @@ final class FollowerReportGauges
                     report.hasReported() ? Math.max(0, report.silentNs(nowNs)) : MarketFollower.UNKNOWN);
             }
         }
+    }
+
+    /** Keeps the observations of the nodes that remain members. Allocates only if the members have changed. */
+    private void matchMembers(final FollowerReport[] reports)
+    {
+        boolean isSame = reports.length == members.length;
+        for (int i = 0; isSame && i < reports.length; i++)
+        {
+            isSame = reports[i].nodeId() == members[i].nodeId;
+        }
+
+        if (!isSame)
+        {
+            members = Arrays.stream(reports).map((report) -> memberOf(report.nodeId())).toArray(Member[]::new);
+        }
+    }
+
+    private Member memberOf(final int nodeId)
+    {
+        return Arrays.stream(members).filter((member) -> nodeId == member.nodeId).findFirst().orElseGet(() -> new Member(nodeId));
     }
 
     private long lagNs(final FollowerReport report, final long nowNs)

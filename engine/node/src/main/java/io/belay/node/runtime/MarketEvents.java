@@ -20,16 +20,18 @@ final class MarketEvents implements OwnerEvents
 {
     private final NodeEventLog eventLog;
     private final NodeTotals totals;
-    private final Map<Integer, String> nodeNames;
+    private final DeletedMarkets deleted;
     private final NanoClock clock;
     private final Long2ObjectHashMap<TrackedMarket> markets = new Long2ObjectHashMap<>();
+    private Map<Integer, String> nodeNames;
 
     /** The tracked state of one market. */
     private static final class TrackedMarket
     {
-        private final MarketDefinition configured;
         private final OwnerView view;
         private final Runnable onUnplannedSwap;
+        private MarketDefinition configured;
+        private String firstCause = "the node has started";
         private OwnerState state = OwnerState.FOLLOWING;
         private boolean hasBeenLive;
         private boolean isFailover;
@@ -60,6 +62,7 @@ final class MarketEvents implements OwnerEvents
         this.totals = totals;
         this.nodeNames = nodeNames;
         this.clock = clock;
+        deleted = new DeletedMarkets(clock);
     }
 
     void add(final MarketDefinition configured, final OwnerView view, final Runnable onUnplannedSwap)
@@ -71,6 +74,46 @@ final class MarketEvents implements OwnerEvents
         }
     }
 
+    /** Logs a market that has just been added to the running node. The event file merges the events of a batch. */
+    void onCreated(final long marketId)
+    {
+        markets.get(marketId).firstCause = "the market was created";
+        logEvent(markets.get(marketId), Event.Kind.CREATED, "created", "", 0);
+    }
+
+    void onClosed(final long marketId, final boolean isConflicting)
+    {
+        logEvent(markets.get(marketId), Event.Kind.CLOSED, "closed",
+            isConflicting ? "it was created twice, with different placements or names" : "", 0);
+    }
+
+    /** Logs the deletion of a market, and ignores its later transitions. */
+    void remove(final long marketId)
+    {
+        final TrackedMarket market = markets.remove(marketId);
+        if (null != market)
+        {
+            deleted.add(market.configured.name());
+            logEvent(market, Event.Kind.DELETED, "deleted", "", 0);
+        }
+    }
+
+    /** Returns the deletions for the node's report. Thread-safe. */
+    DeletedMarkets deleted()
+    {
+        return deleted;
+    }
+
+    void redefine(final MarketDefinition configured)
+    {
+        markets.get(configured.marketId()).configured = configured;
+    }
+
+    void nodeNames(final Map<Integer, String> names)
+    {
+        nodeNames = names;
+    }
+
     @Override
     public void onClock(final String what, final String cause, final long durationNs)
     {
@@ -80,14 +123,22 @@ final class MarketEvents implements OwnerEvents
     @Override
     public void onFailover(final long marketId)
     {
-        markets.get(marketId).isFailover = true;
-        markets.get(marketId).hasLostReplica = true;
+        final TrackedMarket market = markets.get(marketId);
+        if (null != market)
+        {
+            market.isFailover = true;
+            market.hasLostReplica = true;
+        }
     }
 
     @Override
     public void onSlowStandby(final long marketId)
     {
-        markets.get(marketId).hasLostReplica = true;
+        final TrackedMarket market = markets.get(marketId);
+        if (null != market)
+        {
+            market.hasLostReplica = true;
+        }
     }
 
     void onFollower(final long marketId, final int nodeId, final MarketFollower.State state, final long durationNs)
@@ -224,7 +275,7 @@ final class MarketEvents implements OwnerEvents
         }
         else
         {
-            logEvent(market, Event.Kind.OWNER, what, market.cause.isEmpty() ? "the node has started" : market.cause, tookNs);
+            logEvent(market, Event.Kind.OWNER, what, market.cause.isEmpty() ? market.firstCause : market.cause, tookNs);
         }
 
         totals.add(NodeTotals.TAKEOVERS, isTakeover ? 1 : 0);
@@ -264,7 +315,10 @@ final class MarketEvents implements OwnerEvents
     private void logEvent(final TrackedMarket market, final Event.Kind kind, final String what, final String cause,
         final long durationNs)
     {
-        eventLog.add(kind, market.configured.name(), what, cause, durationNs);
+        if (null != market)
+        {
+            eventLog.add(kind, market.configured.name(), what, cause, durationNs);
+        }
     }
 
     private String nameOf(final int nodeId)

@@ -1,8 +1,5 @@
 package io.belay.node.runtime;
 
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
-
 import io.belay.clock.TimeBuckets;
 import io.belay.journal.EpochChain;
 import io.belay.journal.StoredSnapshot;
@@ -14,7 +11,12 @@ import io.belay.node.status.SecondTimer;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.ReplicaView;
+import io.belay.replication.Replication;
 import io.belay.replication.log.OwnerState;
+
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 
 /**
  * Publishes the state of one market in the {@link MarketTable}.
@@ -41,6 +43,7 @@ final class MarketGauges
      * in rotation, so two full rotations are allowed in addition.
      */
     private static final int HEARTBEATS_MAX = 20;
+    private static final long JUST_CREATED_NS = 5_000_000_000L;
 
     private static final MarketField[] OWNER_ONLY = {
         MarketField.DURABLE_POSITION, MarketField.STANDBY_POSITION, MarketField.OWN_LAG_BYTES, MarketField.OWN_LAG_NS,
@@ -54,12 +57,14 @@ final class MarketGauges
     private final OwnerView owner;
     private final ReplicaView replica;
     private final SecondTimer second;
-    private final MarketRoles roles;
-    /** Null unless this node is a member of a market with followers. */
-    private final FollowerProgressGauge progress;
-    /** Null unless the market has followers. */
+    private final IntSupplier marketCount;
+    private final long createdNs;
+    private volatile MarketRoles roles;
+    private volatile int listState;
+    private volatile boolean isJustCreated;
+    /** Null unless this node is a member of a market with followers. Confined to the journal agent's thread. */
+    private FollowerProgressGauge progress;
     private final FollowerReportGauges followers;
-    private final int heartbeatsMax;
     private final int initialW;
     private int role;
     private long marketHeartbeatCount;
@@ -88,21 +93,37 @@ final class MarketGauges
         final SecondTimer second,
         final FollowerReportGauges.Listener listener)
     {
+        this(table.add(roles.effective().marketId(), roles.effective().name()), roles, () -> marketCount, nodeId,
+            new Replication.Views(owner, replica), second, listener, false);
+    }
+
+    /**
+     * Publishes the row.
+     *
+     * @param marketCount is called on the journal agent's thread.
+     * @param isRunning   true on the owner agent's thread, for a market that is added; false before the agents start.
+     */
+    MarketGauges(
+        final MarketTable.Row row,
+        final MarketRoles roles,
+        final IntSupplier marketCount,
+        final int nodeId,
+        final Replication.Views views,
+        final SecondTimer second,
+        final FollowerReportGauges.Listener listener,
+        final boolean isRunning)
+    {
         this.nodeId = nodeId;
-        this.owner = owner;
-        this.replica = replica;
+        owner = views.owner();
+        replica = views.replica();
         this.second = second;
-        heartbeatsMax = HEARTBEATS_MAX + 2 * marketCount / ReplicaView.HEARTBEAT_MARKETS_MAX;
+        this.marketCount = marketCount;
         this.roles = roles;
-        final MarketDefinition configured = roles.configured();
-        progress = roles.isMember(nodeId) ? new FollowerProgressGauge(replica.followerProgress()) : null;
-        followers =
-            configured.hasFollowers() ? new FollowerReportGauges(owner, configured.memberNodeIds().size(), listener) : null;
-        row = table.add(roles.effective().marketId(), roles.effective().name());
-        row.set(MarketField.CONFIGURED_W, configured.w());
-        row.set(MarketField.MINIMUM_W, configured.wMin());
-        row.set(MarketField.FAILOVER_AFTER_NS, configured.failoverAfterNs());
-        row.set(MarketField.CONFIGURED_OWNER_NODE, configured.ownerNodeId());
+        this.row = row;
+        createdNs = second.nowNs();
+        isJustCreated = isRunning;
+        followers = new FollowerReportGauges(owner, listener);
+        updateMembership();
         initialW = roles.effective().w();
         role = roles.isStandby(nodeId) || roles.isOwner(nodeId) ? STANDBY : NEITHER;
         knownOwnerId = owner.ownerNodeId();
@@ -111,6 +132,10 @@ final class MarketGauges
         {
             publishOwner();
         }
+        else if (isRunning) // The replica's view belongs to the journal agent, which completes the row.
+        {
+            publish(WAITING, initialW, knownOwnerId, owner.chain());
+        }
         else if (NEITHER == role && null != progress)
         {
             publishFollower(knownOwnerId, false);
@@ -118,6 +143,48 @@ final class MarketGauges
         else
         {
             publishReplica(WAITING, knownOwnerId);
+        }
+    }
+
+    /** Replaces the market's definition, from the next refresh on. Thread-safe. */
+    void redefine(final MarketRoles newRoles)
+    {
+        roles = newRoles;
+    }
+
+    /** Publishes what the market list says of the market, at the next refresh at the latest. Thread-safe, and never blocks. */
+    void publishListState(final boolean isClosed, final boolean isConflicting)
+    {
+        listState = (isClosed ? MarketTable.CLOSED : 0) | (isConflicting ? MarketTable.CONFLICTING : 0);
+        if (lock.tryLock())
+        {
+            try
+            {
+                setDefinition();
+                row.publish();
+            }
+            finally
+            {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void setDefinition()
+    {
+        final MarketDefinition configured = roles.configured();
+        row.set(MarketField.CONFIGURED_W, configured.w());
+        row.set(MarketField.MINIMUM_W, configured.wMin());
+        row.set(MarketField.FAILOVER_AFTER_NS, configured.failoverAfterNs());
+        row.set(MarketField.CONFIGURED_OWNER_NODE, configured.ownerNodeId());
+        row.set(MarketField.LIST_STATE, listState | (isJustCreated ? MarketTable.JUST_CREATED : 0));
+    }
+
+    private void updateMembership()
+    {
+        if (roles.isMember(nodeId) == (null == progress))
+        {
+            progress = null == progress ? new FollowerProgressGauge(replica.followerProgress()) : null;
         }
     }
 
@@ -136,6 +203,7 @@ final class MarketGauges
     /** Publishes the state of a market that another node owns. Called on the journal agent's thread. */
     void refreshReplica(final OwnerLivenessMonitor ownerLiveness, final long nowNs)
     {
+        updateMembership();
         final int followed = replica.ownerNodeId();
         final boolean followsAnother = nodeId != followed && MarketDefinition.NOBODY != followed;
         if (replica.isOwned() || (isOwner && !followsAnother)) // In the second case, only the owner agent knows the successor.
@@ -266,7 +334,8 @@ final class MarketGauges
         row.set(MarketField.STANDBY_NODE, standbyNodeId == ownerNodeId ? MarketDefinition.NOBODY : standbyNodeId);
         row.set(MarketField.ALONE, chain.alone().value());
         row.set(MarketField.CONFIG_DIFFERS, roles.differs(chain) ? 1 : 0);
-        row.set(MarketField.FOLLOWERS, null == followers ? 0 : MarketTable.HAS_FOLLOWERS);
+        row.set(MarketField.FOLLOWERS, roles.configured().hasFollowers() ? MarketTable.HAS_FOLLOWERS : 0);
+        setDefinition();
         row.clearFollowers();
         if (OWNER != role)
         {
@@ -281,6 +350,7 @@ final class MarketGauges
     private int stateOfStandby(final OwnerLivenessMonitor ownerLiveness)
     {
         final int ownerNodeId = replica.ownerNodeId();
+        final int heartbeatsMax = HEARTBEATS_MAX + 2 * marketCount.getAsInt() / ReplicaView.HEARTBEAT_MARKETS_MAX;
         final int heartbeats = ownerLiveness.heartbeatCount(ownerNodeId);
         if (marketHeartbeatCount != replica.heartbeatCount())
         {
@@ -332,6 +402,11 @@ final class MarketGauges
     /** Publishes the owner's view of the market, and adds its counts to the totals. Called on the owner agent's thread. */
     void refreshOwner(final OwnerTotals totals)
     {
+        if (isJustCreated && second.nowNs() - createdNs >= JUST_CREATED_NS)
+        {
+            isJustCreated = false;
+        }
+
         final boolean wasOwner = isOwner;
         knownOwnerId = owner.ownerNodeId();
         isOwner = owner.isOwner();
@@ -385,7 +460,7 @@ final class MarketGauges
 
     private void publishOwner()
     {
-        if (null != followers && OWNER != role)
+        if (OWNER != role)
         {
             followers.onOwned(second.nowNs());
         }
@@ -406,7 +481,7 @@ final class MarketGauges
         row.set(MarketField.ACK_P99_NS, ackP99Ns);
         row.set(MarketField.UNPLANNED_SWAPS, unplannedSwapCount);
         setState(owner.state().code(), owner.w(), nodeId, owner.chain());
-        if (null != followers)
+        if (roles.configured().hasFollowers())
         {
             followers.write(row, second.nowNs());
         }

@@ -13,13 +13,17 @@ public final class OwnerTotals
     private long earlyAcks;
     private long durable;
     private long unknown;
+    private long deletedAppends;
+    private long deletedEarlyAcks;
+    private long deletedDurable;
+    private long deletedUnknown;
 
     public void begin()
     {
-        appends = 0;
-        earlyAcks = 0;
-        durable = 0;
-        unknown = 0;
+        appends = deletedAppends;
+        earlyAcks = deletedEarlyAcks;
+        durable = deletedDurable;
+        unknown = deletedUnknown;
     }
 
     public void add(final OwnerView market)
@@ -28,6 +32,16 @@ public final class OwnerTotals
         earlyAcks += market.earlyAckCount();
         durable += market.durableCount();
         unknown += market.unknownCount();
+    }
+
+    /** Keeps the counts of a deleted market in all later sums. Call this once, after its last {@link #add}. */
+    public void onDeleted(final OwnerView market)
+    {
+        deletedAppends += market.appendCount();
+        deletedEarlyAcks += market.earlyAckCount();
+        deletedDurable += market.durableCount();
+        deletedUnknown += market.unknownCount();
+        outcomeTimes.add(market.outcomeTimes());
     }
 
     public long appends()
