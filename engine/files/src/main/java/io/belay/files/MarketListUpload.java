@@ -96,7 +96,7 @@ final class MarketListUpload
             {
                 uploadError = SupervisedWorker.describe(ex);
             }
-            retryNs = changed.isEmpty() && uploadError.isEmpty() ? nowNs : System.nanoTime() + RETRY_NS;
+            retryNs = !uploadError.isEmpty() ? System.nanoTime() + RETRY_NS : changed.isEmpty() ? nowNs : retryNs;
         }
 
         final String error = readError.isEmpty() && 0 != local.digest() ? uploadError : readError;
@@ -146,6 +146,13 @@ final class MarketListUpload
         }
 
         final Map<String, BackedUpNode.MarketStatus> status = context.node().status().get();
+        final boolean hasNoMarkets = status.isEmpty() && local.markets().isEmpty();
+        if (!hasNoMarkets && status.values().stream().allMatch((market) -> 0 == market.epoch()))
+        {
+            return false;
+        }
+
+        retryNs = System.nanoTime() + RETRY_NS; // Reading the journal is expensive.
         final Markets journal = context.node().markets();
         boolean isRehearsal = false;
         for (final MarketHistory history : journal.all())
@@ -159,7 +166,7 @@ final class MarketListUpload
             throw new IOException("this cluster is a rehearsal, and " + store + " belongs to another cluster");
         }
 
-        isOwnStore = (status.isEmpty() && local.markets().isEmpty()) || status.entrySet().stream()
+        isOwnStore = hasNoMarkets || status.entrySet().stream()
             .anyMatch((market) -> hasEpoch(journal.get(MarketId.of(market.getKey())), market.getValue().epoch()));
 
         return isOwnStore;
