@@ -32,6 +32,7 @@ public final class RedisConfig
     Supplier<BelayReader.Context> reader = BelayReader.Context::new;
     Set<String> readableMarkets = Set.of();
     Set<String> writableMarkets = Set.of();
+    Set<String> internalMarkets = Set.of();
     String servers;
     Path passwordFile;
     Path certificateFile;
@@ -65,7 +66,7 @@ public final class RedisConfig
     }
 
     /**
-     * Exposes markets to {@code XADD}.
+     * Exposes markets to {@code XADD}, by name or by a prefix that ends with {@code *}.
      *
      * @param contexts returns a new context at each call, which says where the nodes are. The gateway makes the other settings.
      */
@@ -76,7 +77,14 @@ public final class RedisConfig
         return this;
     }
 
-    /** Exposes markets to the commands that read streams. */
+    /** Names the markets that no prefix exposes: those of stores and of published files. */
+    public RedisConfig internalMarkets(final Set<String> markets)
+    {
+        internalMarkets = Set.copyOf(markets);
+        return this;
+    }
+
+    /** Exposes markets to the commands that read streams, by name or by a prefix that ends with {@code *}. */
     public RedisConfig readableMarkets(final Set<String> markets)
     {
         readableMarkets = Set.copyOf(markets);

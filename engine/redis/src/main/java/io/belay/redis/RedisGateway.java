@@ -10,8 +10,11 @@ import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.server.Server;
 import io.belay.redis.server.ServerSettings;
 import io.belay.redis.store.StoreExecutor;
+import io.belay.redis.streams.ExposedMarkets;
 import io.belay.redis.streams.ReaderSource;
 import io.belay.redis.streams.StreamCommands;
+import org.agrona.CloseHelper;
+
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.Inet4Address;
@@ -22,11 +25,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.agrona.CloseHelper;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -44,11 +47,13 @@ public final class RedisGateway implements AutoCloseable
 
     private final GatewayRuntime runtime;
     private final Server server;
+    private final StreamCommands streams;
 
-    private RedisGateway(final GatewayRuntime runtime, final Server server)
+    private RedisGateway(final GatewayRuntime runtime, final Server server, final StreamCommands streams)
     {
         this.runtime = runtime;
         this.server = server;
+        this.streams = streams;
     }
 
     /**
@@ -69,13 +74,13 @@ public final class RedisGateway implements AutoCloseable
         {
             listener.bind(config.address, BACKLOG);
             final ReaderSource readers = new ReaderSource(config.reader, config.servers);
-            final StreamCommands streams =
-                new StreamCommands(config.readableMarkets, readers, config.writableMarkets, config.client, runtime);
+            final StreamCommands streams = new StreamCommands(new ExposedMarkets(config.readableMarkets, config.internalMarkets),
+                readers, new ExposedMarkets(config.writableMarkets, config.internalMarkets), config.client, runtime);
             final StoreExecutor store = null == config.store ? null : new StoreExecutor(config.store, runtime);
             final Server server = new Server(listener, settings, store, streams, runtime);
             server.start();
             runtime.start("files", () -> reloadFiles(settings, runtime));
-            return new RedisGateway(runtime, server);
+            return new RedisGateway(runtime, server, streams);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -157,6 +162,18 @@ public final class RedisGateway implements AutoCloseable
             logged = warnings;
             LockSupport.parkNanos(RELOAD_NS);
         }
+    }
+
+    /** Replaces the three lists of markets of the {@link RedisConfig}. Appends that have been accepted still complete. */
+    public void expose(final Set<String> readable, final Set<String> writable, final Set<String> internal)
+    {
+        streams.expose(new ExposedMarkets(readable, internal), new ExposedMarkets(writable, internal));
+    }
+
+    /** Replaces the clients that append, after the nodes in their contexts have changed. */
+    public void replaceClients()
+    {
+        streams.replaceClients();
     }
 
     /** Returns the address that the gateway listens on. */

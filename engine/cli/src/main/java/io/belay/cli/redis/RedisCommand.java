@@ -1,13 +1,7 @@
 package io.belay.cli.redis;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.belay.cli.common.FatalErrors;
+import io.belay.cli.common.ReloadFollower;
 import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.log.ProcessLog;
 import io.belay.cli.watch.RedisStatusFile;
@@ -22,6 +16,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -68,6 +69,7 @@ public final class RedisCommand implements Callable<Integer>
         ProcessLog.configure(all);
         final System.Logger log = ProcessLog.of(spec);
         final RedisSettings settings = new RedisSettings(all, Runtime.getRuntime().maxMemory());
+        final ReloadFollower reloads = new ReloadFollower(all, log);
         settings.warnings().forEach((warning) -> log.log(WARNING, "WARNING " + warning));
         try (GracefulStop gracefulStop = new GracefulStop(SHUTDOWN_TIMEOUT_MS);
             BelayDriver embedded = settings.launchDriverIfNeeded())
@@ -92,6 +94,7 @@ public final class RedisCommand implements Callable<Integer>
                 {
                     requireNoFailure(gateway);
                     FatalErrors.requireRunning(embedded);
+                    reloads.poll((next) -> settings.reload(next, gateway));
                     publisher.publish();
                     LockSupport.parkNanos(CHECK_INTERVAL_NS);
                 }

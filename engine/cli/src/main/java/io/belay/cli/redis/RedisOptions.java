@@ -29,11 +29,11 @@ final class RedisOptions
     private boolean isWithoutStore;
 
     @Option(names = "--read-markets", paramLabel = "NAME", split = ",",
-        description = "Markets that clients may read as streams (default: none).")
+        description = "Markets that clients may read as streams, by name or as PREFIX* (default: none).")
     private List<String> readMarkets;
 
     @Option(names = "--write-markets", paramLabel = "NAME", split = ",",
-        description = "Markets to which clients may append with XADD (default: none).")
+        description = "Markets to which clients may append with XADD, by name or as PREFIX* (default: none).")
     private List<String> writeMarkets;
 
     @Option(names = "--from", paramLabel = "HOST:PORT", split = ",",

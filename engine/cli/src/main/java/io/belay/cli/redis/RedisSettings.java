@@ -1,12 +1,5 @@
 package io.belay.cli.redis;
 
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
-
 import io.belay.cli.common.KvSettings;
 import io.belay.cli.kv.DefaultStoreResolver;
 import io.belay.client.BelayClient;
@@ -22,9 +15,17 @@ import io.belay.node.config.KvKeys;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.status.ProductVersion;
 import io.belay.redis.RedisConfig;
+import io.belay.redis.RedisGateway;
 import io.belay.transport.CncFile;
 import io.belay.transport.DriverNodes;
 import io.belay.transport.NodeCounter;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Builds the configuration of {@code belay redis} from a machine's settings. */
 final class RedisSettings
@@ -35,8 +36,6 @@ final class RedisSettings
 
     private final Settings settings;
     private final RedisKeys keys;
-    private final List<NodeAddresses> nodes;
-    private final List<String> storeAddresses;
     private final LinkConfig link;
     private final String localNode;
     private final String configuredDriver;
@@ -44,6 +43,9 @@ final class RedisSettings
     private final long memoryBytes;
     /** Null if only markets are served. */
     private final String store;
+    /** The gateway's threads read the addresses whenever they connect, and a reload replaces them. */
+    private volatile List<NodeAddresses> nodes;
+    private volatile List<String> storeAddresses;
 
     /**
      * Validates the settings, resolves the address to listen on, and determines the store.
@@ -96,7 +98,7 @@ final class RedisSettings
 
     private String selectStore(final List<String> configured)
     {
-        if (!keys.isStoreEnabled() || (configured.isEmpty() && settings.has("belay.markets")))
+        if (!keys.isStoreEnabled() || (configured.isEmpty() && RedisKeys.listsMarkets(settings)))
         {
             if (!hasMarkets())
             {
@@ -214,6 +216,7 @@ final class RedisSettings
             .address(address)
             .writableMarkets(keys.writeMarkets(), () -> clientContext(driver))
             .readableMarkets(keys.readMarkets())
+            .internalMarkets(RedisKeys.internalMarkets(settings))
             .reader(() -> new BelayReader.Context().aeronDirectoryName(driver).link(link))
             .servers(keys.servers().isEmpty() ? null : keys.servers())
             .passwordFile(keys.passwordFile())
@@ -227,6 +230,24 @@ final class RedisSettings
             .version(ProductVersion.TEXT);
 
         return null == store ? config : config.store(() -> storeContext(driver));
+    }
+
+    /**
+     * Applies the markets and the nodes of a reloaded configuration.
+     *
+     * @throws ConfigException if it is invalid. Nothing has changed then.
+     */
+    void reload(final Settings next, final RedisGateway gateway)
+    {
+        final RedisKeys nextKeys = RedisKeys.from(next);
+        final List<NodeAddresses> nextNodes = new KvKeys(next).nodes();
+        gateway.expose(nextKeys.readMarkets(), nextKeys.writeMarkets(), RedisKeys.internalMarkets(next));
+        if (!nextNodes.equals(nodes))
+        {
+            nodes = nextNodes;
+            storeAddresses = new KvSettings(next).addresses();
+            gateway.replaceClients();
+        }
     }
 
     private BelayStore.Context storeContext(final String driver)

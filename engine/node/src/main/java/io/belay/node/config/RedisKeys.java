@@ -1,5 +1,10 @@
 package io.belay.node.config;
 
+import io.belay.kv.wire.StoreStreams;
+import io.belay.node.MarketSettings;
+import io.belay.node.Settings;
+import io.belay.wire.MarketId;
+
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,11 +12,8 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-
-import io.belay.kv.wire.StoreStreams;
-import io.belay.node.Settings;
-import io.belay.wire.MarketId;
 
 /**
  * The {@code belay.redis.*} settings. A node also validates them, because it shares its configuration file with
@@ -20,8 +22,8 @@ import io.belay.wire.MarketId;
  * @param listen           the address to listen on, which is not resolved.
  * @param isStoreEnabled   whether a store is served.
  * @param store            the name of the store, or empty for the only store.
- * @param readMarkets      the markets that clients may read.
- * @param writeMarkets     the markets to which clients may append.
+ * @param readMarkets      the names and prefixes of the markets that clients may read.
+ * @param writeMarkets     the names and prefixes of the markets to which clients may append.
  * @param servers          the addresses of {@code belay serve}, separated by commas, or empty.
  * @param passwordFile     the file of users, or null.
  * @param certificateFile  the TLS certificate chain, or null.
@@ -136,6 +138,24 @@ public record RedisKeys(
         final RedisKeys unused = from(settings);
     }
 
+    /** Returns whether the settings are those of a cluster, and so name all its stores. */
+    public static boolean listsMarkets(final Settings settings)
+    {
+        return settings.has("belay.markets") || settings.has(MarketSettings.DYNAMIC_KEY);
+    }
+
+    /** Returns the markets of the stores and of published files, which no prefix may expose. */
+    public static Set<String> internalMarkets(final Settings settings)
+    {
+        final Set<String> markets = new TreeSet<>(new KvKeys(settings).leaseReads().keySet());
+        if (settings.has(FilesKeys.MARKET))
+        {
+            markets.add(settings.text(FilesKeys.MARKET, null));
+        }
+
+        return markets;
+    }
+
     /** Reads only the address to listen on, and does not resolve it. */
     public static InetSocketAddress listen(final Settings settings)
     {
@@ -165,7 +185,7 @@ public record RedisKeys(
         }
 
         // Settings that list neither markets nor stores are not the cluster's, so they cannot show that the store is unknown.
-        if ((settings.has("belay.markets") || !stores.stores().isEmpty()) &&
+        if ((listsMarkets(settings) || !stores.stores().isEmpty()) &&
             stores.stores().stream().noneMatch((store) -> store.name().equals(name)))
         {
             throw settings.wrong(STORE, name, "is not a configured store: " + (stores.stores().isEmpty() ?
@@ -184,21 +204,27 @@ public record RedisKeys(
             return Set.of();
         }
 
-        if (!settings.has("belay.markets"))
+        if (!listsMarkets(settings))
         {
             throw settings.wrong(key, text, "needs the cluster's configuration, which shows whether a market belongs to a " +
                 "store: specify a file with belay.markets in --config");
         }
 
+        final Predicate<String> isCreatable = MarketSettings.creatable(settings);
         final Set<String> markets = new TreeSet<>();
         for (final String market : text.split("\\s*,\\s*", -1))
         {
-            if (!MarketId.isName(market))
+            final boolean isPrefix = market.endsWith("*");
+            if (!"*".equals(market) && !MarketId.isName(isPrefix ? market.substring(0, market.length() - 1) : market))
             {
                 throw settings.wrong(key, text, "has the invalid market name '" + market + "': separate the names with commas");
             }
 
-            settings.requireMarket(key, market);
+            if (!isPrefix && !isCreatable.test(market))
+            {
+                settings.requireMarket(key, market);
+            }
+
             refuseInternalMarket(settings, key, market, stores);
             markets.add(market);
         }

@@ -20,11 +20,10 @@ final class IdLookups
     /** The reads that wait, for each market that has one running. */
     private final Map<String, ArrayDeque<Consumer<JournalReads>>> waitingByMarket = new HashMap<>();
 
-    IdLookups(final ReaderSource source, final int marketCount, final GatewayRuntime runtime)
+    IdLookups(final ReaderSource source, final GatewayRuntime runtime)
     {
         final CursorCache cursors = new CursorCache();
-        workers = new WorkerPool<>(
-            runtime, "ids", Math.min(marketCount, THREADS_MAX), () -> new JournalReads(source, cursors, runtime));
+        workers = new WorkerPool<>(runtime, "ids", THREADS_MAX, () -> new JournalReads(source, cursors, runtime));
     }
 
     synchronized void execute(final String market, final Consumer<JournalReads> read)

@@ -9,17 +9,21 @@ import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Inbox;
 import io.belay.redis.command.Job;
 import io.belay.redis.resp.Reply;
+import org.agrona.CloseHelper;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
+
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.agrona.CloseHelper;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The thread that appends the frames of {@code XADD} through one client, which resends them during a failover. Its markets share
@@ -31,6 +35,8 @@ final class MarketAppender
 
     private static final String UNAVAILABLE = "frames cannot be appended";
     private static final int RESEND_BYTES = 4 << 20;
+    /** A client keeps each market that it has opened, even after its deletion, so it is replaced after this many. */
+    private static final int IDLE_MARKETS_MAX = 8_192;
     private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A new frame cannot end the client's wait for outcomes, so that wait is short unless a market is unavailable. */
@@ -43,7 +49,10 @@ final class MarketAppender
     private final GatewayRuntime runtime;
     private final Listener listener;
     private final Inbox<Append> inbox = new Inbox<>();
-    private final Map<String, MarketQueue> queues = new LinkedHashMap<>();
+    private final Map<String, MarketQueue> queues = new HashMap<>();
+    /** The queues that have unsent appends. */
+    private final List<MarketQueue> busyQueues = new ArrayList<>();
+    private final AtomicBoolean isContextStale = new AtomicBoolean();
     private final Long2ObjectHashMap<Append> sentBySequence = new Long2ObjectHashMap<>();
 
     /** The appends of a lost client whose outcome is unknown, by sequence. The next client has the same id, and retries them. */
@@ -52,7 +61,7 @@ final class MarketAppender
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private BelayClient client;
     private long clientId;
-    private boolean isClientIdRefused;
+    private boolean mustReplaceClient;
     private boolean isRetryInFlight;
     private String problem = "";
     private long lastOutcomeNs;
@@ -105,6 +114,12 @@ final class MarketAppender
         inbox.signal();
     }
 
+    /** Connects with a new context, once the appends in flight have their outcomes. Thread-safe. */
+    void replaceClient()
+    {
+        isContextStale.set(true);
+    }
+
     /** Applies the settings that all clients for appends have in common. */
     static BelayClient.Context configure(final BelayClient.Context context)
     {
@@ -126,7 +141,7 @@ final class MarketAppender
             {
                 for (Append append = inbox.poll(); null != append; append = inbox.poll())
                 {
-                    queues.computeIfAbsent(append.market, (market) -> new MarketQueue()).unsent.add(append);
+                    enqueue(append);
                 }
 
                 if (connect())
@@ -135,21 +150,35 @@ final class MarketAppender
                     retryUnresolved();
                 }
 
-                boolean hasUnsent = false;
-                for (final MarketQueue queue : queues.values())
+                for (int i = 0; i < busyQueues.size(); i++)
                 {
-                    send(queue);
-                    hasUnsent |= !queue.unsent.isEmpty();
+                    send(busyQueues.get(i));
                 }
 
+                busyQueues.removeIf((queue) -> queue.unsent.isEmpty());
                 abandonOverdue();
-                awaitWork(hasUnsent || !sentBySequence.isEmpty() || !unresolved.isEmpty());
+                awaitWork(!busyQueues.isEmpty() || !sentBySequence.isEmpty() || !unresolved.isEmpty());
             }
         }
         finally
         {
             CloseHelper.quietClose(client);
         }
+    }
+
+    private MarketQueue queueOf(final String name)
+    {
+        return queues.computeIfAbsent(name, (market) -> new MarketQueue());
+    }
+
+    private void enqueue(final Append append)
+    {
+        final MarketQueue queue = queueOf(append.market);
+        if (queue.unsent.isEmpty())
+        {
+            busyQueues.add(queue);
+        }
+        queue.unsent.add(append);
     }
 
     private void awaitWork(final boolean isBusy)
@@ -172,7 +201,8 @@ final class MarketAppender
 
     private boolean connect()
     {
-        if (null != client && (!client.isUsable() || (isClientIdRefused && sentBySequence.isEmpty())))
+        mustReplaceClient |= isContextStale.compareAndSet(true, false) || queues.size() - busyQueues.size() > IDLE_MARKETS_MAX;
+        if (null != client && (!client.isUsable() || (mustReplaceClient && sentBySequence.isEmpty())))
         {
             client.close(); // Completes the appends in flight.
             client = null;
@@ -183,11 +213,12 @@ final class MarketAppender
         {
             if (null == client)
             {
+                queues.values().removeIf((queue) -> queue.unsent.isEmpty());
                 final BelayClient.Context context = configure(contexts.get()).resendBufferLength(RESEND_BYTES)
                     .outcomeTimeoutNs(runtime.timeoutNs()).outcomeHandler(this::onOutcome);
                 client = BelayClient.connect(unresolved.isEmpty() ? context : context.clientId(clientId));
                 clientId = client.clientId();
-                isClientIdRefused = false;
+                mustReplaceClient = false;
                 runtime.clearWarning(UNAVAILABLE, "connected to a node again for appends");
             }
         }
@@ -205,10 +236,14 @@ final class MarketAppender
         runtime.warn(UNAVAILABLE, problem);
     }
 
-    /** Returns the market, or null if it cannot be opened now. Opening blocks, so it is not tried at every cycle. */
+    /**
+     * Returns the market, or null if it cannot be opened now. Opening blocks, so it is not tried at every cycle.
+     *
+     * @throws BelayException if the market does not exist. That is not remembered, because it may be created at any time.
+     */
     private Market open(final String name)
     {
-        final MarketQueue queue = queues.get(name);
+        final MarketQueue queue = queueOf(name);
         try
         {
             if (null == queue.market && null != client && System.nanoTime() - queue.retryNs >= 0)
@@ -218,6 +253,11 @@ final class MarketAppender
         }
         catch (final BelayException ex)
         {
+            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && unresolved.isEmpty())
+            {
+                throw ex;
+            }
+
             onProblem(ex);
             queue.retryNs = System.nanoTime() + 5 * RETRY_NS;
         }
@@ -279,7 +319,7 @@ final class MarketAppender
 
         try
         {
-            final Market market = unresolved.isEmpty() && !isRetryInFlight && !isClientIdRefused ? open(append.market) : null;
+            final Market market = unresolved.isEmpty() && !isRetryInFlight && !mustReplaceClient ? open(append.market) : null;
             buffer.wrap(append.data);
             final long sequence = null == market ? Market.TRY_LATER : market.append(buffer, 0, append.data.length);
             if (Market.TRY_LATER != sequence)
@@ -296,6 +336,13 @@ final class MarketAppender
         }
         catch (final BelayException ex)
         {
+            if (BelayException.Code.UNKNOWN_MARKET == ex.code())
+            {
+                queueOf(append.market).market = null;
+                append.job.complete(ExposedMarkets.unknown(List.of(append.market)));
+                return true;
+            }
+
             onProblem(ex);
             return false;
         }
@@ -306,7 +353,7 @@ final class MarketAppender
         final Append append = sentBySequence.remove(outcome.clientSequence());
         lastOutcomeNs = System.nanoTime();
         isRetryInFlight = false;
-        isClientIdRefused |= RefusalCode.CLIENT_FORGOTTEN == outcome.code();
+        mustReplaceClient |= RefusalCode.CLIENT_FORGOTTEN == outcome.code();
         if (outcome.isDurable())
         {
             problem = "";
@@ -332,7 +379,7 @@ final class MarketAppender
         final String reason = "market '" + append.market + "' has refused the frame with " + code;
         switch (code)
         {
-            case FRAME_TOO_LONG, UNKNOWN_MARKET, BAD_REQUEST, UNSUPPORTED_VERSION ->
+            case FRAME_TOO_LONG, UNKNOWN_MARKET, MARKET_CLOSED, BAD_REQUEST, UNSUPPORTED_VERSION ->
                 append.job.complete(Reply.error("ERR " + reason));
             default -> append.job.failTemporarily(reason + ": check 'belay status'");
         }

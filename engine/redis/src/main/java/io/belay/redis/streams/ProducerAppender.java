@@ -8,14 +8,16 @@ import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Inbox;
 import io.belay.redis.command.Job;
 import io.belay.redis.resp.Reply;
-import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The thread that appends the frames of one producer at a time. The producer is a client id and its ids are client sequences, so
@@ -256,7 +258,17 @@ final class ProducerAppender
         catch (final BelayException ex)
         {
             problem = ex.getMessage();
-            runtime.warn(UNAVAILABLE, problem);
+            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && !unsent.isEmpty() && !unsent.peek().isInDoubt)
+            {
+                final Request request = unsent.remove();
+                releaseName(request.producer);
+                finish(request).complete(ExposedMarkets.unknown(List.of(request.producer.market())));
+            }
+            else
+            {
+                runtime.warn(UNAVAILABLE, problem);
+            }
+
             isClientStale = null != market || (null != client && System.nanoTime() - lastProgressNs >= WITHOUT_MARKET_NS);
         }
     }
@@ -410,6 +422,8 @@ final class ProducerAppender
             case CLIENT_FORGOTTEN -> request + " cannot be checked, because the market has forgotten some of its clients and " +
                 "cannot tell a new name from one of those. Nothing was appended now. Call XPRODUCER " +
                 request.producer.market() + ", keep the name that it returns, and number that name's frames from id 1";
+            // The owner deduplicates first, so this refusal also settles an earlier attempt.
+            case MARKET_CLOSED -> outcome.isRefused() ? request + " was refused with " + outcome.code() : null;
             case FRAME_TOO_LONG, UNKNOWN_MARKET, BAD_REQUEST, UNSUPPORTED_VERSION ->
                 outcome.isRefused() && !request.isInDoubt ? request + " was refused with " + outcome.code() : null;
             default -> null;

@@ -9,8 +9,10 @@ import io.belay.redis.command.GatewayRuntime;
 import io.belay.redis.command.Job;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.resp.Reply;
+
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** Parses the commands on streams, and passes them to the threads that append and read. Only the network thread calls it. */
@@ -35,6 +38,10 @@ public final class StreamCommands
 
     /** Up to this number, each market has a thread and a client of its own, so a market without an owner delays no other. */
     private static final int APPENDERS_MAX = 8;
+    /** The markets that were not listed by name at the start share further appenders. */
+    private static final int LATE_APPENDERS = 4;
+    /** Nothing tells the gateway that an unused market was deleted, so it remembers only those that were written last. */
+    private static final int ACKNOWLEDGED_MARKETS_MAX = 65_536;
 
     /** The commands on streams that do not map to markets, and the error of each. */
     public static final Map<String, String> REFUSALS = Map.of(
@@ -42,10 +49,10 @@ public final class StreamCommands
         "xautoclaim", NO_GROUPS, "xdel", NO_DELETES, "xtrim", NO_DELETES, "xsetid", NO_DELETES,
         "xrevrange", "ERR a market can only be read forwards: XINFO STREAM returns its last entry");
 
-    private final Set<String> readable;
-    private final Set<String> writable;
+    private final Supplier<BelayClient.Context> clients;
     private final GatewayRuntime runtime;
-    private final List<MarketAppender> appenders = new ArrayList<>();
+    private final List<MarketAppender> appenders = new CopyOnWriteArrayList<>();
+    private final MarketAppender[] lateAppenders = new MarketAppender[LATE_APPENDERS];
     private final Map<String, MarketAppender> appendersByMarket = new HashMap<>();
     private final Producers producers;
     private final StreamReader reader;
@@ -53,21 +60,24 @@ public final class StreamCommands
 
     /** The last frame of each market that this gateway has acknowledged. Later reads wait for it, even beside a standby. */
     private final Map<String, Acknowledged> acknowledged = new ConcurrentHashMap<>();
+    private volatile ExposedMarkets readable;
+    private volatile ExposedMarkets writable;
 
     public StreamCommands(
-        final Set<String> readable,
+        final ExposedMarkets readable,
         final ReaderSource source,
-        final Set<String> writable,
+        final ExposedMarkets writable,
         final Supplier<BelayClient.Context> clients,
         final GatewayRuntime runtime)
     {
         this.readable = readable;
         this.writable = writable;
+        this.clients = clients;
         this.runtime = runtime;
         producers = new Producers(clients, runtime, this::onCommitted);
-        idLookups = new IdLookups(source, writable.size(), runtime);
-        reader = readable.isEmpty() ? null : new StreamReader(source, new CursorCache(), readable, runtime);
-        for (final String market : new TreeSet<>(writable))
+        idLookups = new IdLookups(source, runtime);
+        reader = new StreamReader(source, new CursorCache(), readable, runtime);
+        for (final String market : new TreeSet<>(writable.names()))
         {
             if (appenders.size() < APPENDERS_MAX)
             {
@@ -78,6 +88,39 @@ public final class StreamCommands
         }
     }
 
+    /** Replaces the exposed markets, and ends the blocked reads of those that are no longer readable. Any thread may call it. */
+    public void expose(final ExposedMarkets newReadable, final ExposedMarkets newWritable)
+    {
+        reader.expose(newReadable);
+        readable = newReadable;
+        writable = newWritable;
+    }
+
+    /** Makes the appenders connect again, with new contexts. Any thread may call it. */
+    public void replaceClients()
+    {
+        appenders.forEach(MarketAppender::replaceClient);
+    }
+
+    /** A market always gets the same appender, which keeps its frames in order. */
+    private MarketAppender appenderOf(final String market)
+    {
+        final MarketAppender listed = appendersByMarket.get(market);
+        if (null != listed)
+        {
+            return listed;
+        }
+
+        final int index = Math.floorMod(market.hashCode(), LATE_APPENDERS);
+        if (null == lateAppenders[index])
+        {
+            lateAppenders[index] = new MarketAppender(clients, runtime, this::onCommitted);
+            appenders.add(lateAppenders[index]);
+        }
+
+        return lateAppenders[index];
+    }
+
     /** Wakes the threads that append, after a series of calls of {@link #add}. */
     public void signal()
     {
@@ -85,7 +128,7 @@ public final class StreamCommands
         producers.signal();
     }
 
-    private String market(final Arguments arguments, final int index, final Set<String> exposed, final String option)
+    private String market(final Arguments arguments, final int index, final ExposedMarkets exposed, final String option)
     {
         final String name = arguments.text(index);
         if (!exposed.contains(name) && (readable.contains(name) || writable.contains(name)))
@@ -151,7 +194,7 @@ public final class StreamCommands
 
         if (0 == idmpIndex)
         {
-            appendersByMarket.get(market).submit(job, market, arguments.bytes(idIndex + 2));
+            appenderOf(market).submit(job, market, arguments.bytes(idIndex + 2));
         }
         else
         {
@@ -234,6 +277,13 @@ public final class StreamCommands
         runtime.add(RedisStatistic.APPENDED_FRAMES, isRepeated ? 0 : 1);
         runtime.add(RedisStatistic.SINGLE_NODE_WRITES, !isRepeated && 1 == outcome.w() ? 1 : 0);
         acknowledged.merge(market, new Acknowledged(outcome.epoch(), txid, id), Acknowledged::orLater);
+        if (acknowledged.size() > ACKNOWLEDGED_MARKETS_MAX)
+        {
+            acknowledged.entrySet().stream().sorted(Comparator.comparingLong((each) -> -each.getValue().id()))
+                .skip(ACKNOWLEDGED_MARKETS_MAX / 2).filter((each) -> 0 != each.getValue().id())
+                .forEach((each) -> acknowledged.remove(each.getKey(), each.getValue()));
+        }
+
         if (0 != id)
         {
             job.complete(Reply.bulk(StreamIds.text(id)));

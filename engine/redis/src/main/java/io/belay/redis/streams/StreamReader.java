@@ -7,12 +7,13 @@ import io.belay.redis.command.Inbox;
 import io.belay.redis.command.RedisStatistic;
 import io.belay.redis.command.WorkerPool;
 import io.belay.redis.resp.Reply;
+
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -45,14 +46,16 @@ final class StreamReader
     /** The commands that wait for a change of a tail. The value is true if they may wait for longer than the timeout. */
     private final Map<StreamRead, Boolean> waiting = new LinkedHashMap<>();
 
+    private ExposedMarkets readable;
     private String problem = "";
     private long lastCommandNs;
     private long sweptNs = System.nanoTime();
 
-    StreamReader(final ReaderSource source, final CursorCache cursors, final Set<String> markets, final GatewayRuntime runtime)
+    StreamReader(final ReaderSource source, final CursorCache cursors, final ExposedMarkets markets, final GatewayRuntime runtime)
     {
         this.runtime = runtime;
-        tails = new MarketTails(source, markets, this::wakeWaiters);
+        tails = new MarketTails(source, this::wakeWaiters);
+        readable = markets;
         journals = new WorkerPool<>(runtime, "journal", JOURNAL_THREADS, () -> new JournalReads(source, cursors, runtime));
         runtime.start("streams", this::run);
     }
@@ -61,6 +64,16 @@ final class StreamReader
     void submit(final StreamRead read)
     {
         inbox.send(() -> runnable.add(read));
+    }
+
+    /** Thread-safe. */
+    void expose(final ExposedMarkets markets)
+    {
+        inbox.send(() ->
+        {
+            readable = markets;
+            List.copyOf(waiting.keySet()).forEach(this::wake);
+        });
     }
 
     private void run()
@@ -98,6 +111,7 @@ final class StreamReader
     {
         try
         {
+            addTails();
             if (tails.poll(mayWait ? FRAME_WAIT_NS : 0, inbox))
             {
                 if (!problem.isEmpty())
@@ -136,6 +150,58 @@ final class StreamReader
         return false;
     }
 
+    /** Adding a market reopens the reader, so those that are listed by name are added together, and others when they are read. */
+    private void addTails()
+    {
+        if (tails.isEmpty())
+        {
+            tails.addExisting(readable.names().stream().sorted().toList());
+        }
+
+        for (final Iterator<StreamRead> reads = runnable.iterator(); reads.hasNext();)
+        {
+            final StreamRead read = reads.next();
+            final List<String> missing = marketsWithoutTail(read);
+            if (!missing.isEmpty() && !tails.add(missing))
+            {
+                reads.remove();
+                read.job.complete(ExposedMarkets.unknown(marketsWithoutTail(read)));
+            }
+        }
+    }
+
+    private List<String> marketsWithoutTail(final StreamRead read)
+    {
+        for (final String market : read.markets)
+        {
+            if (null == tails.get(market))
+            {
+                return read.markets.stream().filter((each) -> null == tails.get(each)).distinct().toList();
+            }
+        }
+
+        return List.of();
+    }
+
+    /** Returns the error of a command whose market has been deleted or hidden since it arrived, or null. */
+    private Reply refusalOf(final StreamRead read)
+    {
+        for (final String market : read.markets)
+        {
+            if (!readable.contains(market))
+            {
+                return Reply.error("ERR no such stream '" + market + "': it is no longer in belay.redis.read.markets");
+            }
+
+            if (null == tails.get(market))
+            {
+                return ExposedMarkets.unknown(List.of(market));
+            }
+        }
+
+        return null;
+    }
+
     /** The commands that have begun may refer to where the old tails ended, so they fail. */
     private void restart(final String reason)
     {
@@ -147,7 +213,7 @@ final class StreamReader
 
     private void pause(final boolean isCaughtUp)
     {
-        if (!tails.isOpen())
+        if (!tails.isOpen() && !isCaughtUp)
         {
             LockSupport.parkNanos(RETRY_NS);
         }
@@ -189,6 +255,13 @@ final class StreamReader
 
     private void advance(final StreamRead read)
     {
+        final Reply refusal = refusalOf(read);
+        if (null != refusal)
+        {
+            read.job.complete(refusal);
+            return;
+        }
+
         final List<MarketTail> own = read.markets.stream().map(tails::get).toList();
         if (IntStream.range(0, own.size()).anyMatch((i) -> !read.acknowledged[i].isReachedBy(own.get(i))))
         {
@@ -266,9 +339,23 @@ final class StreamReader
             }
             catch (final ReaderException | UnavailableException ex)
             {
-                inbox.send(() -> restart(ex.getMessage()));
+                inbox.send(() -> onStartNotFound(tail, ex));
             }
         });
+    }
+
+    private void onStartNotFound(final MarketTail tail, final RuntimeException cause)
+    {
+        if (MarketTails.isUnknownMarket(cause))
+        {
+            tail.isLookingUp = false;
+            tails.onUnknownMarket();
+            wakeWaiters(tail);
+        }
+        else
+        {
+            restart(cause.getMessage());
+        }
     }
 
     private void onStartFound(final MarketTail tail, final StreamEntry entry)
@@ -317,7 +404,8 @@ final class StreamReader
             }
             else
             {
-                read.job.complete(Reply.error("ERR " + ex.getMessage()));
+                read.job.complete(MarketTails.isUnknownMarket(ex) ?
+                    ExposedMarkets.unknown(read.markets) : Reply.error("ERR " + ex.getMessage()));
             }
         }
     }
