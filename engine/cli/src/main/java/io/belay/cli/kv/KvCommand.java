@@ -1,14 +1,8 @@
 package io.belay.cli.kv;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.KvSettings;
+import io.belay.cli.common.ReloadFollower;
 import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.log.ProcessLog;
 import io.belay.kv.serve.ProcessConfig;
@@ -25,6 +19,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -95,6 +96,7 @@ public final class KvCommand implements Callable<Integer>
             ProcessLog.configure(all);
             final System.Logger log = ProcessLog.of(spec);
             final ProcessConfig config = new KvSettings(all).process();
+            final ReloadFollower reloads = new ReloadFollower(all, log);
             final PrintWriter out = spec.commandLine().getOut();
             final PrintWriter err = spec.commandLine().getErr();
             try (GracefulStop gracefulStop = new GracefulStop(); StoreProcess process = new StoreProcess(config, log))
@@ -111,6 +113,7 @@ public final class KvCommand implements Callable<Integer>
                 while (!gracefulStop.isRequested())
                 {
                     process.check();
+                    reloads.poll((next) -> process.reload(new KvSettings(next).process()));
                     LockSupport.parkNanos(CHECK_INTERVAL_NS);
                 }
             }

@@ -350,8 +350,8 @@ public final class ShardPlanner
         if (null == destination)
         {
             return spareMarkets().stream().findFirst().orElseThrow(() -> new IllegalArgumentException("the store has no spare " +
-                "market for a new shard. Add one to belay.markets and " + setting + " on all nodes, and restart the nodes and " +
-                "'belay kv serve' one by one; or name an existing shard as the destination"));
+                "market for a new shard. Add one to belay.markets and " + setting + " on all nodes, and run " +
+                "'belay config reload' on each; or name an existing shard as the destination"));
         }
 
         if (destination.equals(source) || !markets.contains(destination))

@@ -71,6 +71,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     private final CommandStatistics commandStatistics = new CommandStatistics();
     private final FrameHandler onFrame = this::onFrame;
     private final LogFollower follower;
+    private List<String> markets;
+    private List<NodeAddresses> nodes;
     private String readerProblem = "";
     private boolean hasNoData;
     private boolean isAbsent;
@@ -164,6 +166,8 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         this.identity = identity;
         this.store = store;
         this.host = host;
+        markets = config.markets();
+        nodes = identity.nodes();
         heat = new HeatSampler(config.heat().isSampled());
         applier = new Applier(store, this::onResult, heat);
         storeMaintenance = new StoreMaintenance(config, store, applier, log, identity.session(), startNs);
@@ -289,6 +293,19 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         reportProblem(isAbsent ? "does not store shard '" + config.market() + "'" : problem, timeNs);
 
         return false;
+    }
+
+    /** Takes over the lists that a reload can change, and tells the clients if they differ. */
+    void reconfigure(final List<String> newMarkets, final List<NodeAddresses> newNodes)
+    {
+        final boolean isChanged = !markets.equals(newMarkets) || !nodes.equals(newNodes);
+        markets = newMarkets; // Lists that are the same object are compared at once.
+        nodes = newNodes;
+        if (isChanged)
+        {
+            storeMaintenance.onMarketCount(markets.size());
+            server.announceStatus();
+        }
     }
 
     /** Returns how long the thread may sleep after {@link #isUsed}, which reads only a part of the node's journal at a time. */
@@ -516,9 +533,9 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
     public boolean describe(final KvShardInfoEncoder info)
     {
         info.sharded(store.routing().isSharded() ? BooleanType.T : BooleanType.F).absent(isAbsent ? BooleanType.T : BooleanType.F)
-            .changing(store.routing().hasOperation() ? BooleanType.T : BooleanType.F).markets(String.join(",", config.markets()));
+            .changing(store.routing().hasOperation() ? BooleanType.T : BooleanType.F).markets(String.join(",", markets));
 
-        return store.routing().isSharded() || config.markets().size() > 1;
+        return store.routing().isSharded() || markets.size() > 1;
     }
 
     @Override
@@ -527,7 +544,7 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         status.conflicts(applier.conflictCount()).snapshotTxid(host.snapshotTxid())
             .owner(isOwner() ? BooleanType.T : BooleanType.F).node(identity.node()).market(config.market())
             .trouble(problem.isEmpty() ? describeProblem() : problem)
-            .nodes(NodeAddresses.text(identity.nodes()));
+            .nodes(NodeAddresses.text(nodes));
     }
 
     @Override

@@ -46,8 +46,6 @@ final class ShardRunner
     private static final long SNAPSHOT_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int STACK_FRAMES_MAX = 5;
 
-    final ProcessConfig process;
-    final StoreConfig config;
     final SharedDriver driver;
     final RequestQuotas quotas;
     final Executor executor;
@@ -57,6 +55,9 @@ final class ShardRunner
     final CompletableFuture<Void> stopped = new CompletableFuture<>();
     /** What the replica leaves to the {@link StoreServices}, which read it on their own threads. */
     volatile ShardDuties duties = ShardDuties.NONE;
+    /** A reload replaces both configurations. Only their lists of nodes and markets change. */
+    volatile ProcessConfig process;
+    volatile StoreConfig config;
     private final ReplicaThreads threads;
     private final StoreReplicaDirectory directory;
     private final System.Logger logger;

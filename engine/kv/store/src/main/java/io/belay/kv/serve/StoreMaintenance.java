@@ -73,6 +73,7 @@ public final class StoreMaintenance
     private final KvFormatEncoder formatEncoder = new KvFormatEncoder();
     private final KvTimeEncoder timeEncoder = new KvTimeEncoder();
     private final KvAdvanceEncoder advanceEncoder = new KvAdvanceEncoder();
+    private boolean hasOtherShards;
     private boolean isOwner;
     private boolean wasPaused;
     private long requested;
@@ -109,6 +110,7 @@ public final class StoreMaintenance
         final long nowNs)
     {
         this.config = config;
+        hasOtherShards = config.markets().size() > 1;
         this.store = store;
         this.log = log;
         this.session = session;
@@ -122,6 +124,11 @@ public final class StoreMaintenance
         timeSentNs = nowNs;
         purgedNs = nowNs;
         clockTendedNs = nowNs;
+    }
+
+    void onMarketCount(final int count)
+    {
+        hasOtherShards = count > 1;
     }
 
     /**
@@ -192,7 +199,7 @@ public final class StoreMaintenance
         {
             raises.onTimeFrame();
         }
-        else if (ResultCode.FUTURE == result.code() && time.isLive() && state.isUpgraded() && config.markets().size() > 1)
+        else if (ResultCode.FUTURE == result.code() && time.isLive() && state.isUpgraded() && hasOtherShards)
         {
             requestRaise();
         }

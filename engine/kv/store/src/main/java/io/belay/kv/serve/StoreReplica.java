@@ -109,7 +109,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
 
     private ClientLogAppender.Target target()
     {
-        return new ClientLogAppender.Target(NodeAddresses.addRemoteNodes(process.nodes(),
+        return new ClientLogAppender.Target(NodeAddresses.addRemoteNodes(shardRunner.process.nodes(),
             new BelayClient.Context().streams(aeron).aeronDirectoryName(process.driverDirectory()).node(process.node())
                 .clientName(clientName(config)).idleStrategy(Backoffs.parkAtOnce())), config.market());
     }
@@ -255,6 +255,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public int pollRequests(final StoreServer server, final long nowNs)
     {
+        cycle.reconfigure(shardRunner.config.markets(), shardRunner.process.nodes());
         final int count =
             server.poll(localRequests, true, nowNs) + (null == remoteRequests ? 0 : server.poll(remoteRequests, false, nowNs));
         requestNs = count > 0 ? nowNs : requestNs;

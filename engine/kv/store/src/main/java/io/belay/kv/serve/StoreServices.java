@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -32,16 +33,14 @@ final class StoreServices implements AutoCloseable
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long STOP_TIMEOUT_MS = 5_000;
 
-    private final ProcessConfig process;
     private final List<ShardRunner> shards;
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean isStopRequested;
 
     /** @param shards the runners of all shards of the store, beginning with the first shard. */
-    StoreServices(final ProcessConfig process, final List<ShardRunner> shards)
+    StoreServices(final List<ShardRunner> shards)
     {
-        this.process = process;
-        this.shards = shards;
+        this.shards = new CopyOnWriteArrayList<>(shards);
         start("lock resolver", ShardDuties::needsResolver, (store) -> new LockResolver(store)::doWork);
         start("range mover", ShardDuties::needsMover,
             (store) -> new RangeMover(store, shards.get(0).config.movePacePercent(), shards.get(0).logger())::doWork);
@@ -49,6 +48,11 @@ final class StoreServices implements AutoCloseable
         {
             start("automatic splitter", (duties) -> shards.get(0).duties.isOwner(), this::newSplitter);
         }
+    }
+
+    void add(final ShardRunner shard)
+    {
+        shards.add(shard);
     }
 
     private Consumer<Map<String, ShardDuties>> newSplitter(final BelayStore store)
@@ -133,6 +137,8 @@ final class StoreServices implements AutoCloseable
 
     private BelayStore.Context context()
     {
+        final ProcessConfig process = shards.get(0).process;
+
         return new BelayStore.Context(shards.get(0).config.name()).aeronDirectoryName(process.driverDirectory())
             .remote(process.nodes().stream().anyMatch((node) -> !node.appends().isEmpty())).timeoutNs(TIMEOUT_NS);
     }
