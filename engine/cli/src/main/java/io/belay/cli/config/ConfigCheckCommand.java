@@ -1,15 +1,5 @@
 package io.belay.cli.config;
 
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Properties;
-import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.stream.Stream;
-
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.InputPath;
 import io.belay.cli.config.ConfigComparison.Difference;
@@ -19,6 +9,7 @@ import io.belay.driver.Machine;
 import io.belay.driver.Preflight;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.node.ConfigException;
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Endpoint;
@@ -31,6 +22,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** {@code belay config check}: validates a node's configuration file, and optionally compares it with another machine's. */
 @Command(
@@ -94,6 +95,12 @@ final class ConfigCheckCommand implements Callable<Integer>
             nodes.forEach((node) -> spec.commandLine().getOut().println(TerminalText.of(
                 path + ": node " + node.name() + " would start in " + node.config().directory() +
                 (settings.has("belay.dir") ? "" : ", " + ConfiguredNode.SERVICE_ORIGIN))));
+            final MarketSettings markets = nodes.get(0).config().marketSettings();
+            if (markets.hasDynamicMarkets())
+            {
+                spec.commandLine().getOut().println(TerminalText.of(path + ": markets that match " +
+                    String.join(",", markets.dynamicPatterns()) + " can be created, up to " + markets.marketsMax() + " in all"));
+            }
 
             return nodes;
         }

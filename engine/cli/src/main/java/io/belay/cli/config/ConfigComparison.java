@@ -1,5 +1,11 @@
 package io.belay.cli.config;
 
+import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
+import io.belay.node.runtime.ConfiguredNode;
+import io.belay.replication.MarketDefinition;
+import org.agrona.SystemUtil;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -8,12 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-
-import io.belay.driver.DriverSetting;
-import io.belay.driver.LinkConfig;
-import io.belay.node.runtime.ConfiguredNode;
-import io.belay.replication.MarketDefinition;
-import org.agrona.SystemUtil;
+import java.util.stream.Stream;
 
 /** Compares the effective settings of two machines. Machine-specific settings are ignored. */
 public final class ConfigComparison
@@ -52,6 +53,28 @@ public final class ConfigComparison
         String value(final String key)
         {
             return values.containsKey(key) ? values.get(key).value() : "";
+        }
+
+        List<String> dynamicScopes()
+        {
+            return nodes.get(0).config().marketSettings().dynamicDefinitions().stream().map(MarketDefinition::name).toList();
+        }
+
+        /** Returns the name or the prefix whose effective values apply to a name or a prefix, or null. */
+        String scopeFor(final String name)
+        {
+            String scope = name;
+            for (int length = name.length(); null != scope && value(KnownKey.MARKETS + scope + ".owner").isEmpty(); length--)
+            {
+                scope = length < 0 ? null : name.substring(0, length) + "*";
+            }
+
+            return scope;
+        }
+
+        String marketValue(final String name, final String suffix)
+        {
+            return value(KnownKey.MARKETS + scopeFor(name) + "." + suffix);
         }
 
         List<MarketDefinition> marketsMissingFrom(final Side other)
@@ -150,15 +173,18 @@ public final class ConfigComparison
     /** Compares the per-market settings. A difference that is the same for all markets is reported once. */
     private void compareMarkets()
     {
-        final List<MarketDefinition> shared =
-            first.markets.values().stream().filter((market) -> second.markets.containsKey(market.name())).toList();
+        final Set<String> shared = new TreeSet<>(first.markets.keySet());
+        shared.retainAll(second.markets.keySet());
+        Stream.of(first, second).flatMap((side) -> side.dynamicScopes().stream())
+            .filter((scope) -> null != first.scopeFor(scope) && null != second.scopeFor(scope)).forEach(shared::add);
         for (final String suffix : ConfiguredNode.MARKET_KEYS)
         {
             final String commonKey = KnownKey.MARKETS + suffix;
             final boolean mustAgree = KnownKey.Scope.SAME == scopeOf(commonKey);
-            final List<Difference> each = shared.stream().map((market) -> KnownKey.MARKETS + market.name() + "." + suffix)
-                .filter((key) -> !first.value(key).equals(second.value(key)))
-                .map((key) -> new Difference(key, first.value(key), second.value(key), mustAgree)).toList();
+            final List<Difference> each = shared.stream()
+                .map((name) -> new Difference(KnownKey.MARKETS + name + "." + suffix,
+                    first.marketValue(name, suffix), second.marketValue(name, suffix), mustAgree))
+                .filter((one) -> !one.first().equals(one.second())).toList();
             final List<Difference> distinctDifferences =
                 each.stream().map((one) -> new Difference(commonKey, one.first(), one.second(), mustAgree)).distinct().toList();
             found.addAll(each.size() == shared.size() && 1 == distinctDifferences.size() ? distinctDifferences : each);

@@ -16,6 +16,7 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
 {
     static final String NAME = "NAME";
     static final String MARKETS = "belay.market.";
+    private static final String COLD_SNAPSHOTS = ".cold.snapshots";
 
     /** Whether the configuration files of two machines may differ in a setting. */
     public enum Scope
@@ -31,7 +32,8 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     /** Returns whether a key is a per-market setting, in either form: for one named market or for all markets. */
     static boolean isPerMarket(final String key)
     {
-        return key.startsWith(MARKETS) && ConfiguredNode.MARKET_KEYS.stream().anyMatch((suffix) -> key.endsWith("." + suffix));
+        return key.startsWith(MARKETS) && !key.endsWith(COLD_SNAPSHOTS) &&
+            ConfiguredNode.MARKET_KEYS.stream().anyMatch((suffix) -> key.endsWith("." + suffix));
     }
 
     /**
@@ -47,6 +49,11 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
      */
     public String keyPattern()
     {
+        if ("belay.files.cold.keep".equals(key) || key.endsWith(COLD_SNAPSHOTS))
+        {
+            return key.replace("belay.files", MARKETS + NAME);
+        }
+
         return isPerMarket(key) ? MARKETS + NAME + "." + key.substring(MARKETS.length()) : key;
     }
 
@@ -58,7 +65,7 @@ public record KnownKey(String key, Scope scope, String meaning, SettingForm form
     {
         final String[] parts = keyPattern().split(NAME, -1);
         final boolean isMatch = 2 == parts.length && written.startsWith(parts[0]) && written.endsWith(parts[1]) &&
-            written.length() > parts[0].length() + parts[1].length();
+            written.length() > parts[0].length() + parts[1].length() && isPerMarket(key) == isPerMarket(written);
 
         return isMatch ? written.substring(parts[0].length(), written.length() - parts[1].length()) : null;
     }

@@ -3,8 +3,12 @@ package io.belay.cli.machine;
 import io.belay.cli.common.DevDefaults;
 import io.belay.coordination.server.Coordinator;
 import io.belay.driver.BelayDriver;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.node.ConfigException;
+import io.belay.node.MarketSettings;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -15,6 +19,7 @@ import io.belay.replication.MarketDefinition;
 import io.belay.transport.internal.DevLookup;
 import org.agrona.IoUtil;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +33,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -39,6 +45,8 @@ final class DevCluster
 
     private final Path directory;
     private final List<ServicePlan> plans;
+    private final Map<String, MarketListFile> listFiles = new HashMap<>();
+    private final MarketList marketList = new MarketList();
 
     /** The services get no settings from the environment, so that an experiment cannot write to a production backup. */
     DevCluster(final Path directory)
@@ -67,15 +75,15 @@ final class DevCluster
         final Site site = new Site(IntStream.range(0, nodeCount)
             .mapToObj((i) -> new SiteMachine(NAMES.get(i), LOOPBACK, firstPort + i * SiteMachine.PORT_COUNT)).toList(),
                 List.of());
-        final ConfigText text =
-            new ConfigText(Map.of()).section("The cluster of 'belay dev'. Changes take effect when that command restarts.");
+        final ConfigText text = new ConfigText(Map.of(MarketSettings.DYNAMIC_KEY, "*"))
+            .section("The cluster of 'belay dev'. Changes take effect when that command restarts.");
         site.addNodes(text, Set.of(SiteMachine.Port.ENDPOINT));
         site.addMarkets(text, List.of(Site.SAMPLE_MARKETS, "limits"), "2s");
         text.section("A key-value store named risk, whose log is the market limits.")
             .set("belay.kv.risk.markets", "limits").set("belay.kv.risk.size", "128m")
             .set("belay.kv.risk.format", Integer.toString(StoreFormat.NEWEST));
         text.section("The Redis gateway.").set(RedisKeys.LISTEN, site.nodes().get(0).address(SiteMachine.Port.REDIS))
-            .set(RedisKeys.READ_MARKETS, Site.SAMPLE_MARKETS).set(RedisKeys.WRITE_MARKETS, Site.SAMPLE_MARKETS);
+            .set(RedisKeys.READ_MARKETS, "*").set(RedisKeys.WRITE_MARKETS, "*");
         text.section("Use little CPU time and disk space.").set("belay.driver.profile", "frugal")
             .set("belay.journal.cycle.length", "16m").set("belay.journal.pool.files", "0");
         text.section("Report a service that is not running.").set(MachineService.REQUIRED_KEY, "true");
@@ -176,6 +184,34 @@ final class DevCluster
         }
     }
 
+    /** Returns the configured and the created markets, without those that any node knows to be closed or deleted. */
+    List<MarketDefinition> openMarkets()
+    {
+        for (final String node : nodes())
+        {
+            try
+            {
+                listFiles.computeIfAbsent(node, (name) -> new MarketListFile(directory.resolve(name))).poll(marketList::merge);
+            }
+            catch (final IOException ex)
+            {
+                throw new UncheckedIOException(ex);
+            }
+        }
+
+        final Stream<String> configured = firstNode().markets().stream()
+            .filter((market) -> null == marketList.get(market.marketId())).map(MarketDefinition::name);
+
+        return Stream.concat(configured, marketList.markets().stream().filter(MarketRecord::isOpen).map(MarketRecord::name))
+            .map(firstNode().marketSettings()::definitionOf).toList();
+    }
+
+    /** Returns whether every open market accepts appends, with any number of replicas. */
+    boolean isAvailable()
+    {
+        return liveMarkets().keySet().containsAll(openMarkets().stream().map(MarketDefinition::name).toList());
+    }
+
     /** Returns the markets that accept appends, as their owners report them. An owner notices a dead standby only later. */
     Map<String, NodeStatus.Market> liveMarkets()
     {
@@ -186,16 +222,17 @@ final class DevCluster
             .filter((market) -> market.isOwner() && "LIVE".equals(market.state()))
             .filter((market) -> 1 == market.w() || running.containsKey(market.standby()))
             .forEach((market) -> markets.put(market.name(), market));
+        markets.keySet().retainAll(openMarkets().stream().map(MarketDefinition::name).collect(Collectors.toSet()));
 
         return markets;
     }
 
-    /** Returns whether every market accepts appends, with its configured number of replicas, and its followers are ready. */
+    /** Returns whether every open market accepts appends, with its configured number of replicas, and its followers are ready. */
     boolean isHealthy()
     {
         final Map<String, NodeStatus.Market> live = liveMarkets();
 
-        return firstNode().markets().stream()
+        return openMarkets().stream()
             .allMatch((each) -> live.containsKey(each.name()) && live.get(each.name()).w() >= each.w()) &&
             plans.stream().allMatch((plan) -> isFollowing(plan.node()));
     }
@@ -203,8 +240,8 @@ final class DevCluster
     /** Returns whether a node is healthy in each market of which it can be a follower. */
     private boolean isFollowing(final NodeConfig node)
     {
-        final List<String> followed = node.markets().stream().filter((each) -> each.memberNodeIds().contains(node.self().id()))
-            .map(MarketDefinition::name).toList();
+        final Set<String> followed = openMarkets().stream().filter((each) -> each.memberNodeIds().contains(node.self().id()))
+            .map(MarketDefinition::name).collect(Collectors.toSet());
 
         return followed.isEmpty() || statusOf(node.self().name()).filter((status) ->
             status.markets().stream().allMatch((market) -> market.isWell() || !followed.contains(market.name()))).isPresent();

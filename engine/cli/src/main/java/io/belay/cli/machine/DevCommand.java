@@ -29,7 +29,7 @@ import java.util.concurrent.Callable;
     description = {
         "Runs two nodes with automatic failover, the markets BTC-USD and ETH-USD, the key-value store risk, the Redis gateway " +
             "and the dashboard, on the loopback interface. Prints a READY line and commands to try. The data and the ports " +
-            "survive a restart.",
+            "survive a restart. 'belay market create' adds markets of any name.",
         "",
         "While it runs, this user's commands and programs need neither a directory nor a node, unless the machine has another " +
             "cluster. It ignores the installed configuration and the BELAY_* variables, except BELAY_LOG_*. It is tuned " +

@@ -30,7 +30,7 @@ final class DevCoordinators implements AutoCloseable
     boolean allowFailover()
     {
         final GroupMembers members = cluster.firstNode().group();
-        final List<String> markets = cluster.firstNode().markets().stream().filter((market) -> Alone.ARBITER == market.alone())
+        final List<String> markets = cluster.openMarkets().stream().filter((market) -> Alone.ARBITER == market.alone())
             .map(MarketDefinition::name).toList();
         if (markets.isEmpty())
         {

@@ -67,7 +67,7 @@ abstract class DevNodeCommand implements Callable<Integer>
     {
         final PrintWriter out = spec.commandLine().getOut();
         final Map<String, NodeStatus.Market> live = cluster.liveMarkets();
-        for (final MarketDefinition definition : cluster.firstNode().markets())
+        for (final MarketDefinition definition : cluster.openMarkets())
         {
             final NodeStatus.Market market = live.get(definition.name());
             out.println(definition.name() + ": " + (null != market ? describe(definition, market) :
@@ -76,7 +76,7 @@ abstract class DevNodeCommand implements Callable<Integer>
                     String.join(" and ", killedNodes()))));
         }
 
-        if (live.size() < cluster.firstNode().markets().size() && 1 == killedNodes().size() &&
+        if (!cluster.isAvailable() && 1 == killedNodes().size() &&
             null == cluster.firstNode().group())
         {
             out.println("Of two nodes, only a running standby can continue alone. With --nodes 3, any one node may fail.");
@@ -142,7 +142,14 @@ abstract class DevNodeCommand implements Callable<Integer>
                 .map(NodeStatus.Market::name).toList();
             Files.write(cluster.killMarker(node), new byte[0]);
 
-            return await(() -> cluster.statusOf(node).isEmpty() && cluster.liveMarkets().keySet().containsAll(survivors));
+            return await(() -> cluster.statusOf(node).isEmpty() && haveFailedOver(survivors));
+        }
+
+        /** A market that has been closed in the meantime is not waited for. */
+        private boolean haveFailedOver(final List<String> markets)
+        {
+            return cluster.liveMarkets().keySet()
+                .containsAll(cluster.openMarkets().stream().map(MarketDefinition::name).filter(markets::contains).toList());
         }
 
         /** A kill during a swap, or while a coordinator rejoins, is a second failure, which three nodes do not survive. */
@@ -181,7 +188,7 @@ abstract class DevNodeCommand implements Callable<Integer>
                 (!killedNodes().isEmpty() || cluster.isHealthy()));
             if (isInTime && 1 == killedNodes().size() && null != cluster.firstNode().group())
             {
-                await(RECOVERY_S, () -> cluster.liveMarkets().size() == cluster.firstNode().markets().size());
+                await(RECOVERY_S, cluster::isAvailable);
             }
 
             return isInTime;

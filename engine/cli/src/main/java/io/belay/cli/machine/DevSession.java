@@ -7,6 +7,7 @@ import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.internal.LogSettings;
 import io.belay.node.internal.MachineService;
+import io.belay.replication.MarketDefinition;
 import org.agrona.CloseHelper;
 import picocli.CommandLine;
 
@@ -136,8 +137,7 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
     {
         final String belay = ServiceLauncher.displayName();
         final boolean isDefault = null == registration.otherCluster();
-        final String market = " --market " + ShellWords.quoted(cluster.firstNode().markets().get(0).name()) +
-            (isDefault ? "" : " --aeron-dir " + cluster.driverDirectory());
+        final String driver = isDefault ? "" : " --aeron-dir " + cluster.driverDirectory();
         final String config = isDefault ? "" : " --config " + ShellWords.quoted(cluster.file().toString());
         final String owner = cluster.liveMarkets().values().stream().map(NodeStatus.Market::owner).findFirst().orElse("alpha");
 
@@ -145,8 +145,13 @@ final class DevSession implements Supervisor.Listener, AutoCloseable
             cluster.addressOf(MachineService.REDIS).map((address) -> " redis=" + address.value()).orElse("") +
             " pid=" + ProcessHandle.current().pid() + " aeron.dir=" + cluster.driverDirectory() + " dir=" + cluster.directory());
         out.add("Try these in another terminal. Ctrl-C stops the cluster, and keeps its data.");
-        out.add("  echo hello | " + belay + " append" + market);
-        out.add("  " + belay + " read" + market + " --all --limit 1");
+        cluster.openMarkets().stream().map(MarketDefinition::name)
+            .filter((name) -> !cluster.firstNode().leaseReads().containsKey(name)).findFirst().ifPresent((name) ->
+            {
+                final String market = " --market " + ShellWords.quoted(name) + driver;
+                out.add("  echo hello | " + belay + " append" + market);
+                out.add("  " + belay + " read" + market + " --all --limit 1");
+            });
         if (cluster.firstNode().services().contains(MachineService.KV.label()))
         {
             out.add("  " + belay + " kv put" + config + " limit/anna 100");

@@ -2,6 +2,7 @@ package io.belay.cli.machine;
 
 import io.belay.node.ConfigException;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.MarketSettings;
 
 import java.util.List;
 import java.util.Locale;
@@ -78,6 +79,8 @@ record Site(List<SiteMachine> nodes, List<SiteMachine> coordinatorsOnly)
         text.section("The markets, which are the replicated logs, with their initial owner and standby.")
             .set("belay.markets", String.join(",", markets))
             .set("belay.market.owner", nodes.get(0).name()).set("belay.market.standby", nodes.get(1).name());
+        text.section("The names that 'belay market create' accepts while the nodes run: prefixes, or * for any name.")
+            .suggest(MarketSettings.DYNAMIC_KEY, "OPT-*");
         if (coordinators().isEmpty())
         {
             text.section("A standby takes over when the owner is unresponsive for this long.",

@@ -76,6 +76,19 @@ class ConfigCommandTest
     }
 
     @Test
+    void shouldShowAndCompareTheMarketsThatCanBeCreated() throws IOException
+    {
+        final String dynamic = "belay.markets.dynamic=O*,F*";
+        final String file = file("dynamic", dynamic, "belay.markets=", "belay.market.O*.cold.snapshots=7");
+
+        assertEquals(List.of("belay.markets.dynamic MUST AGREE"), differences(1, dynamic, "belay.markets.dynamic="));
+        assertEquals(List.of("belay.market.OP*.w.min MUST AGREE"),
+            differences(1, dynamic, "belay.markets.dynamic=F*,O* belay.market.OP*.w.min=2"));
+        assertHas("markets that match F*,O* can be created, up to 10000", assertExits(0, "config", "check", file).out());
+        assertHas("in effect 7", assertExits(0, "config", "explain", "belay.market.O*.cold.snapshots", "--config", file).out());
+    }
+
+    @Test
     void shouldCheckEachNodeOfThePackagedFile()
     {
         final String file = "../../scripts/package/belay.properties";
