@@ -1,21 +1,23 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.Watermarks;
-import io.belay.transport.SharedFile;
 import io.belay.wake.Sleeper;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Publishes a reader's own journal to the other readers on its machine, in the same way as a node. Every entry is already
@@ -29,6 +31,9 @@ final class DropCopyPublisher implements EntryHandler, AutoCloseable
     private final Path file;
     private final LiveLogWriter writer;
     private final Sleeper sleeper;
+    private final Sleeper.Route route;
+    private final ChronicleJournal journal;
+    private final Map<Long, Integer> rows = new HashMap<>();
     private final Long2ObjectHashMap<Watermarks.Mirror> watermarks = new Long2ObjectHashMap<>();
     private long heartbeatNs = System.nanoTime();
 
@@ -48,13 +53,13 @@ final class DropCopyPublisher implements EntryHandler, AutoCloseable
         final Path directory,
         final List<String> markets)
     {
+        this.journal = journal;
         final int id = LiveLog.dropCopyId(journal.journalId());
         final long instance = ThreadLocalRandom.current().nextLong();
         file = LiveLogWriter.file(driverDirectory, id);
         try
         {
-            writer = new LiveLogWriter(
-                SharedFile.createMapped(file, LiveLogWriter.length(markets)), id, name, instance, directory, markets);
+            writer = LiveLogWriter.create(file, id, name, instance, directory, ReaderStatusFile.MARKETS_MAX);
         }
         catch (final IOException ex)
         {
@@ -64,19 +69,46 @@ final class DropCopyPublisher implements EntryHandler, AutoCloseable
         }
 
         sleeper = Sleeper.ofCaller(driverDirectory);
-        final Sleeper.Route route = LiveLogWriter.route(instance);
+        route = LiveLogWriter.route(instance);
         sleeper.writes(route);
         // There is no advance notice of commits, so wake these readers too.
         sleeper.writes(LiveLogWriter.nearCommitRoute(instance));
-        for (int i = 0; i < markets.size(); i++)
+        try
         {
-            final long marketId = MarketId.of(markets.get(i));
-            final Watermarks.Mirror watermark = writer.mirror(i, () -> { }, () -> { }, () -> sleeper.wrote(route));
-            watermark.onFrameCommitted(journal.markets().getOrCreate(marketId).lastTxid());
-            watermarks.put(marketId, watermark);
+            markets.forEach(this::addMarket);
+        }
+        catch (final ReaderException ex)
+        {
+            close();
+            throw ex;
         }
 
         writer.open(journal.appendedSequence());
+    }
+
+    /** Publishes a market, unless that has been done. */
+    void addMarket(final String market)
+    {
+        final long marketId = MarketId.of(market);
+        try
+        {
+            final int row = rows.computeIfAbsent(marketId, (id) -> writer.addMarket(market));
+            final Watermarks.Mirror watermark = writer.mirror(row, () -> { }, () -> { }, () -> sleeper.wrote(route));
+            watermark.onFrameCommitted(journal.markets().getOrCreate(marketId).lastTxid());
+            watermarks.put(marketId, watermark);
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, ex.getMessage(), ex);
+        }
+    }
+
+    void removeMarket(final long marketId)
+    {
+        if (null != watermarks.remove(marketId))
+        {
+            writer.removeMarket(rows.remove(marketId));
+        }
     }
 
     /** Publishes an entry that has been appended to the journal. */
@@ -85,7 +117,6 @@ final class DropCopyPublisher implements EntryHandler, AutoCloseable
     {
         writer.onEntry(sequence, buffer, offset, length);
         final Watermarks.Mirror watermark = watermarks.get(Entry.marketId(buffer, offset));
-        // A market that the node added later has no row.
         if (null != watermark && Entry.WAL_FRAME == Entry.templateId(buffer, offset))
         {
             watermark.onFrameCommitted(Entry.txid(buffer, offset));

@@ -16,6 +16,8 @@ import org.agrona.DirectBuffer;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
@@ -35,6 +37,11 @@ public final class JournaledFrames implements FrameSource
     private final JournalLog log;
     private final FrameHandler onEntry = this::store;
     private final LongUnaryOperator storedTxid;
+    private final Map<String, ReadPosition> added = new HashMap<>();
+    /** The deleted markets whose stored frames may still have to be delivered, by id. */
+    private final Map<Long, String> deleted = new HashMap<>();
+    private Consumer<Map<String, ReadPosition>> addedHandler = (starts) -> { };
+    private Consumer<Map<Long, String>> droppedHandler = (names) -> { };
     private boolean hasSourceFailed;
     private EntryHandler listener = (sequence, buffer, offset, length) -> true;
 
@@ -52,11 +59,25 @@ public final class JournaledFrames implements FrameSource
         final Map<String, ReadPosition> handled,
         final Function<Map<String, ReadPosition>, FrameSource> opener)
     {
+        this(journal, handled, opener, new MarketChanges());
+    }
+
+    /** @param changes the changes that the upstream source reports. */
+    JournaledFrames(
+        final Journal journal,
+        final Map<String, ReadPosition> handled,
+        final Function<Map<String, ReadPosition>, FrameSource> opener,
+        final MarketChanges changes)
+    {
         this.journal = journal;
         storedTxid = (marketId) -> lastTxid(journal.markets().getOrCreate(marketId));
         source = opener.apply(endPositions(handled));
         long from = journal.durableSequence() + 1;
-        for (final Map.Entry<String, ReadPosition> market : source.positions().entrySet())
+        final Map<String, ReadPosition> starts = new TreeMap<>(source.positions());
+        handled.keySet().stream().filter(changes::isDeleted).forEach((market) -> deleted.put(MarketId.of(market), market));
+        deleted.values().forEach((market) -> starts.put(market, handled.get(market)));
+        changes.listener(this::onChange);
+        for (final Map.Entry<String, ReadPosition> market : starts.entrySet())
         {
             final ReadPosition position = handled.getOrDefault(market.getKey(), market.getValue());
             frames.add(market.getKey(), position);
@@ -74,6 +95,46 @@ public final class JournaledFrames implements FrameSource
     void listener(final EntryHandler next)
     {
         listener = next;
+    }
+
+    /** Sets the handlers of new markets, before their first entry is stored, and of deleted ones, after their last frame. */
+    void marketHandlers(final Consumer<Map<String, ReadPosition>> onAdded, final Consumer<Map<Long, String>> onDropped)
+    {
+        addedHandler = onAdded;
+        droppedHandler = onDropped;
+    }
+
+    private void onChange(final MarketChanges.Change change)
+    {
+        final long marketId = MarketId.of(change.market());
+        if (null == change.start())
+        {
+            added.remove(change.market());
+            deleted.put(marketId, change.market());
+        }
+        else if (!frames.follows(marketId))
+        {
+            added.put(change.market(), change.start());
+        }
+    }
+
+    private void addMarkets()
+    {
+        if (!added.isEmpty())
+        {
+            addedHandler.accept(added);
+            added.forEach(frames::add);
+            added.clear();
+        }
+    }
+
+    private void dropMarkets()
+    {
+        final Map<Long, String> dropped = new HashMap<>(deleted);
+        dropped.keySet().removeIf((id) -> frames.follows(id) && frames.hasLag(id, storedTxid.applyAsLong(id)));
+        droppedHandler.accept(dropped);
+        dropped.keySet().forEach(frames::remove);
+        deleted.keySet().removeAll(dropped.keySet());
     }
 
     private Map<String, ReadPosition> endPositions(final Map<String, ReadPosition> handled)
@@ -106,6 +167,7 @@ public final class JournaledFrames implements FrameSource
         {
             hasSourceFailed = true;
             source.poll(onEntry, BATCH);
+            addMarkets();
             hasSourceFailed = false;
         }
         catch (final ReaderException ex)
@@ -123,6 +185,11 @@ public final class JournaledFrames implements FrameSource
             throw toReaderException(ex);
         }
 
+        if (!deleted.isEmpty())
+        {
+            dropMarkets();
+        }
+
         final int count = frames.poll(handler, limit);
         if (null != error && 0 == count && !hasUndelivered())
         {
@@ -137,6 +204,7 @@ public final class JournaledFrames implements FrameSource
     /** Appends an entry to the journal. A market's last stored entry is received again first, and must match. */
     private void store(final CommittedFrame frame)
     {
+        addMarkets();
         final MarketHistory history = journal.markets().getOrCreate(frame.marketId());
         final long ahead = frame.position() - history.lastPosition();
         if ((0 == ahead && frame.hlc() != history.lastHlc()) || (ahead > 1 && 0 != history.lastPosition()))

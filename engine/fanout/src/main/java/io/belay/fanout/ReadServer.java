@@ -1,14 +1,5 @@
 package io.belay.fanout;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-
 import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderDecoder;
 import io.belay.sbe.reader.ReadAliveDecoder;
@@ -30,12 +21,23 @@ import io.belay.transport.internal.SenderNames;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
+import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Sends committed frames to readers on other machines, over a separate stream for each. The server reads on their behalf like a
@@ -144,9 +146,9 @@ public final class ReadServer implements Agent
         {
             final ReadSession session = sessions.get(i);
             work += session.step(nowNs);
-            if (session.oversizedLength() > messageLength)
+            if (session.oversizedLength() > 0)
             {
-                messageLength = session.oversizedLength();
+                messageLength = Math.max(messageLength, session.oversizedLength());
                 session.end(ReadCode.CLOSING, "the next frame is too long for this stream: reconnect", nowNs);
             }
         }
@@ -398,6 +400,9 @@ public final class ReadServer implements Agent
                 known.put(names.get(i), positions.get(i));
             }
         }
+
+        context.excludedMarkets = names.stream()
+            .filter((market) -> isAll && !known.containsKey(market) && MarketId.isName(market)).collect(Collectors.toSet());
 
         try
         {

@@ -1,9 +1,5 @@
 package io.belay.fanout;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.function.Supplier;
-
 import io.belay.sbe.reader.MessageHeaderEncoder;
 import io.belay.sbe.reader.ReadAliveEncoder;
 import io.belay.sbe.reader.ReadCode;
@@ -18,6 +14,13 @@ import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A {@link ReadServer}'s session with one reader. Each session has its own stream, so a slow reader delays no other. Frames that
@@ -39,6 +42,8 @@ final class ReadSession extends ServerSession
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ErrorHandler errors;
     private final ReadLagEncoder lagOut = new ReadLagEncoder();
+    /** The changes that the reader has not been sent yet. No frame may overtake them. */
+    private final ArrayDeque<MarketChanges.Change> changes = new ArrayDeque<>();
     private Supplier<FrameSource> sourceOpener;
     private FrameSource frames;
     /** Replaces the frames once the reader has requested a snapshot. */
@@ -63,6 +68,7 @@ final class ReadSession extends ServerSession
         name = reader.name;
         owner = reader.owner;
         markets = reader.permittedMarkets;
+        reader.changes.listener(changes::add);
         this.errors = errors;
         heartbeatNs = nowNs;
     }
@@ -123,12 +129,17 @@ final class ReadSession extends ServerSession
 
     private boolean sendEnd()
     {
-        final byte[] text = endText.getBytes(StandardCharsets.UTF_8);
-        final ReadEndEncoder end = new ReadEndEncoder().wrapAndApplyHeader(staging, 0, header);
-        end.code(endCode).session(id()).putText(text, 0, text.length);
-
         try
         {
+            if (!sendChanges())
+            {
+                return false;
+            }
+
+            final byte[] text = endText.getBytes(StandardCharsets.UTF_8);
+            final ReadEndEncoder end = new ReadEndEncoder().wrapAndApplyHeader(staging, 0, header);
+            end.code(endCode).session(id()).putText(text, 0, text.length);
+
             return replies().offer(staging, 0, end.limit());
         }
         catch (final TransportException ex)
@@ -206,7 +217,7 @@ final class ReadSession extends ServerSession
 
     private void sendResponses()
     {
-        if (sendFeatures() && isLagRequested)
+        if (sendChanges() && sendFeatures() && isLagRequested)
         {
             lagOut.wrapAndApplyHeader(staging, 0, header)
                 .session(id()).requestTimeNs(lagRequestTimeNs).frames(frameCount).lagFrames(frames.lagFrames());
@@ -216,15 +227,52 @@ final class ReadSession extends ServerSession
 
     private boolean start()
     {
-        final Map<String, ReadPosition> from = frames.positions();
+        // A reader needs to know at its start which of its positions are obsolete. It accepts additions only afterwards.
+        final List<MarketChanges.Change> additions = changes.stream().filter((change) -> null != change.start()).toList();
+        changes.removeIf((change) -> null != change.start());
+        final boolean isSent = sendChanges() && sendStart(id(), frames.positions());
+        changes.addAll(additions);
+
+        return isSent;
+    }
+
+    /** Sends the markets that have been added or deleted. Returns false if back pressured. */
+    private boolean sendChanges()
+    {
+        while (!changes.isEmpty())
+        {
+            final Map<String, ReadPosition> batch = new LinkedHashMap<>();
+            changes.stream().limit(BATCH).forEachOrdered(
+                (change) -> batch.put(change.market(), null == change.start() ? RemoteMarkets.DELETED : change.start()));
+            if (!sendStart(RemoteMarkets.changesOf(id()), batch))
+            {
+                return false;
+            }
+
+            for (int i = Math.min(BATCH, changes.size()); i > 0; i--)
+            {
+                changes.removeFirst();
+            }
+        }
+
+        return true;
+    }
+
+    private boolean sendStart(final long session, final Map<String, ReadPosition> from)
+    {
         final ReadStartEncoder start = new ReadStartEncoder().wrapAndApplyHeader(staging, 0, header);
-        start.session(id());
+        start.session(session);
         final ReadStartEncoder.PositionsEncoder positions = start.positionsCount(from.size());
         from.values().forEach((position) ->
             positions.next().epoch(position.epoch()).position(position.position()).txid(position.txid()));
         final byte[] lines = MarketNameListCodec.encode(from.keySet());
-        final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
+        final byte[] node = (null == frames ? "" : frames.nodeName()).getBytes(StandardCharsets.UTF_8);
         start.putNodeName(node, 0, node.length).putMarkets(lines, 0, lines.length);
+        if (start.limit() > replies().messageLengthMax())
+        {
+            oversizedLength = start.limit();
+            return false;
+        }
 
         return replies().offer(staging, 0, start.limit());
     }
@@ -246,7 +294,7 @@ final class ReadSession extends ServerSession
             oversizedLength = length;
             frame.refuse();
         }
-        else if (replies().offer(frame.entry(), 0, length))
+        else if (sendChanges() && replies().offer(frame.entry(), 0, length))
         {
             frameCount++;
             isFull = false;

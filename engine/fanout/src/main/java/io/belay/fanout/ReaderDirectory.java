@@ -1,25 +1,29 @@
 package io.belay.fanout;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Stream;
-
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
 import io.belay.journal.MarketNamesFile;
 import io.belay.journal.ReadPermission;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.support.api.Internal;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.DriverNodes;
+import io.belay.wire.MarketId;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The directory of a reader's own journal. It has the layout of a node's directory, so that the same tools work on it, and an
@@ -36,8 +40,9 @@ public final class ReaderDirectory implements AutoCloseable
     private final Path path;
     private final ChronicleJournal journal;
     private final ResumeFile file;
-    private final Map<String, ReadPosition> handled;
+    private final MarketListFile marketList;
     private final Runnable housekeeping;
+    private MarketChanges changes = new MarketChanges();
     private DropCopyPublisher publisher;
 
     private ReaderDirectory(final Path path, final ChronicleJournal journal, final ResumeFile file)
@@ -45,7 +50,7 @@ public final class ReaderDirectory implements AutoCloseable
         this.path = path;
         this.journal = journal;
         this.file = file;
-        handled = new HashMap<>(file.load());
+        marketList = new MarketListFile(path);
         housekeeping = () -> journal.housekeeping().doWork();
     }
 
@@ -120,13 +125,24 @@ public final class ReaderDirectory implements AutoCloseable
     /** Returns a source that stores the entries from {@code opener} in the journal, and delivers the frames from there. */
     FrameSource follow(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
     {
+        final Map<String, ReadPosition> handled = file.load();
         handled.putAll(context.positions);
+        context.isContinued |= file.wasStoredEmpty;
+        changes = context.changes;
         context.isWholeEntries = true;
         final JournaledFrames frames =
-            new JournaledFrames(journal, handled, (endPositions) -> opener.apply(context.positions(endPositions)));
+            new JournaledFrames(journal, handled, (endPositions) -> opener.apply(context.positions(endPositions)), changes);
+        frames.marketHandlers(this::onAdded, this::onDropped);
         try
         {
-            store(frames.positions()); // Record the start, so that a restart misses no frame even if none is handled now.
+            final List<String> added = frames.positions().keySet().stream().filter((name) -> !handled.containsKey(name)).toList();
+            if (context.markets.isEmpty() && !added.isEmpty() && (context.isContinued || !file.load().isEmpty()))
+            {
+                list(added, MarketRecord.State.OPEN);
+            }
+
+            handled.putAll(frames.positions());
+            file.store(handled); // Record the start, so that a restart misses no frame even if none is handled now.
             MarketNamesFile.save(path, handled.keySet());
             if (!context.name.isEmpty())
             {
@@ -151,11 +167,57 @@ public final class ReaderDirectory implements AutoCloseable
         }
     }
 
+    /** A restart finds a market's end in the journal only if the positions file names the market. */
+    private void onAdded(final Map<String, ReadPosition> starts)
+    {
+        final Map<String, ReadPosition> positions = new HashMap<>(starts);
+        positions.putAll(file.load());
+        file.store(positions);
+        list(starts.keySet(), MarketRecord.State.OPEN);
+        if (null != publisher)
+        {
+            starts.keySet().forEach(publisher::addMarket);
+        }
+    }
+
+    private void onDropped(final Map<Long, String> markets)
+    {
+        if (!markets.isEmpty())
+        {
+            list(markets.values(), MarketRecord.State.DELETED);
+        }
+
+        if (null != publisher)
+        {
+            markets.keySet().forEach(publisher::removeMarket);
+        }
+    }
+
+    /** Records a change as a node does, for the tools and for those readers of this journal that are not connected now. */
+    private void list(final Collection<String> markets, final MarketRecord.State state)
+    {
+        try
+        {
+            Interrupts.deferDuring(() ->
+            {
+                MarketNamesFile.save(path, markets);
+                marketList.poll((known) -> { });
+                marketList.append(
+                    markets.stream().map((name) -> MarketRecord.advanced(MarketId.of(name), name, state, 0)).toList());
+
+                return marketList;
+            });
+        }
+        catch (final IOException ex)
+        {
+            throw new ReaderException(ReaderException.Code.NO_JOURNAL, "the markets cannot be saved in " + path + ": " + ex, ex);
+        }
+    }
+
     /** Saves the last handled frame of each market. */
     void store(final Map<String, ReadPosition> positions)
     {
-        handled.putAll(positions);
-        file.store(handled);
+        file.store(positions, changes);
     }
 
     /** Runs one step of the journal's housekeeping, and publishes a heartbeat. */

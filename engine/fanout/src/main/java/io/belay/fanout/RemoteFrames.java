@@ -1,13 +1,5 @@
 package io.belay.fanout;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-
 import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderDecoder;
 import io.belay.sbe.reader.MessageHeaderEncoder;
@@ -29,12 +21,18 @@ import io.belay.wire.Crc32c;
 import io.belay.wire.Defect;
 import io.belay.wire.Entry;
 import io.belay.wire.Features;
-import io.belay.wire.MarketId;
 import io.belay.wire.MessageGuard;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The reader's side of the protocol with a {@link ReadServer}. It requests frames from its current positions, and starts a new
@@ -68,7 +66,7 @@ public final class RemoteFrames
     private final List<ServerConnection> servers;
     private final NanoClock clock;
     private final LongSupplier sessionIds;
-    private final Long2ObjectHashMap<MarketCursor> cursors = new Long2ObjectHashMap<>();
+    final RemoteMarkets markets;
     private final CommittedFrame frame = new CommittedFrame();
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHandler lookAhead = this::lookAhead;
@@ -110,30 +108,6 @@ public final class RemoteFrames
     private long startTimeoutCount;
     private long noNodeCount;
 
-    /** The current position in one market. */
-    private static final class MarketCursor
-    {
-        private final String name;
-        private long epoch;
-        private long position;
-        private long txid;
-        private long hlc;
-
-        MarketCursor(final String name, final ReadPosition at)
-        {
-            this.name = name;
-            epoch = at.epoch();
-            position = at.position();
-            txid = at.txid();
-            hlc = at.hlc();
-        }
-
-        ReadPosition position()
-        {
-            return new ReadPosition(epoch, position, txid, hlc);
-        }
-    }
-
     /**
      * Creates a reader, which sends its first request when it is polled.
      *
@@ -149,6 +123,7 @@ public final class RemoteFrames
         final LongSupplier sessionIds)
     {
         this.context = context;
+        markets = new RemoteMarkets(context);
         this.servers = List.copyOf(servers);
         server = servers.get(0);
         this.clock = clock;
@@ -183,7 +158,7 @@ public final class RemoteFrames
     /** Starts a new session that includes a market. */
     void addMarket(final String market, final ReadPosition position)
     {
-        cursors.put(MarketId.of(market), new MarketCursor(market, position));
+        markets.add(market, position);
         refusalDeadlineNs = clock.nanoTime() + REFUSAL_WAIT_NS;
         startSession(clock.nanoTime());
     }
@@ -191,10 +166,18 @@ public final class RemoteFrames
     /** Starts a new session without a market. Returns whether any market remains. */
     boolean removeMarket(final String market)
     {
-        cursors.remove(MarketId.of(market));
+        markets.remove(market);
         startSession(clock.nanoTime());
 
-        return !cursors.isEmpty();
+        return !markets.isEmpty();
+    }
+
+    /** Starts a new session that also receives the markets which the reader does not have yet. */
+    void takeNewMarkets()
+    {
+        markets.takesNew = true;
+        refusalDeadlineNs = clock.nanoTime() + REFUSAL_WAIT_NS;
+        startSession(clock.nanoTime());
     }
 
     /** Sets the positions that a named reader reports to the other servers. */
@@ -219,6 +202,11 @@ public final class RemoteFrames
      */
     public int poll(final FrameHandler frameHandler, final int limit)
     {
+        if (markets.isExhausted())
+        {
+            throw MarketChanges.nothingLeft(context.markets);
+        }
+
         handler = frameHandler;
         final long before = frameCount;
         hasReceived = false;
@@ -227,6 +215,11 @@ public final class RemoteFrames
         if (isStarted && serverReportsLag && !hasUndelivered && (hasReceived || limit <= 0))
         {
             server.replies().poll(lookAhead, LOOK_AHEAD_MESSAGES);
+        }
+
+        if (markets.isExhausted())
+        {
+            return (int)(frameCount - before);
         }
 
         // Read the clock again, since the handler may have been slow.
@@ -309,18 +302,10 @@ public final class RemoteFrames
         return to.requests().offer(staging, 0, encoder.limit());
     }
 
-    /** Returns the current positions, or the start positions before the first session. */
-    private Map<String, ReadPosition> known()
-    {
-        return cursors.isEmpty() ? context.positions : positions();
-    }
-
     private boolean sendRequest()
     {
-        final Map<String, ReadPosition> known = known();
-        final List<String> markets =
-            cursors.isEmpty() ? context.markets : cursors.values().stream().map((current) -> current.name).toList();
-        final List<String> names = markets.isEmpty() ? List.copyOf(known.keySet()) : markets;
+        final List<String> names = markets.requested(reportedPositions);
+        final Map<String, ReadPosition> known = markets.known();
         if (known.values().stream().anyMatch((current) -> 0 != current.hlc()) && !sendPositions(server, session, names, known))
         {
             return false;
@@ -328,8 +313,8 @@ public final class RemoteFrames
 
         final ReadRequestEncoder request = new ReadRequestEncoder().wrapAndApplyHeader(staging, 0, headerOut);
         request.session(session)
-            .liveOnly(context.isLiveOnly ? BooleanType.T : BooleanType.F)
-            .all(markets.isEmpty() ? BooleanType.T : BooleanType.F)
+            .liveOnly(context.isLiveOnly && !markets.isContinued() ? BooleanType.T : BooleanType.F)
+            .all(markets.takesNew ? BooleanType.T : BooleanType.F)
             .whole(context.isWholeEntries ? BooleanType.T : BooleanType.F);
         final ReadRequestEncoder.PositionsEncoder positions = request.positionsCount(names.size());
         for (final String name : names)
@@ -375,12 +360,12 @@ public final class RemoteFrames
                 onLag(lagIn.wrapAndApplyHeader(buffer, offset, headerIn));
             }
         }
-        else if (ReadStartDecoder.TEMPLATE_ID == templateId)
+
+        if (ReadStartDecoder.TEMPLATE_ID == templateId)
         {
             onStart(buffer, offset, sourceId);
         }
-
-        if (ReadEndDecoder.TEMPLATE_ID == templateId)
+        else if (ReadEndDecoder.TEMPLATE_ID == templateId)
         {
             onEnd(buffer, offset);
         }
@@ -445,25 +430,33 @@ public final class RemoteFrames
     private void onStart(final DirectBuffer buffer, final int offset, final int sourceId)
     {
         final ReadStartDecoder start = new ReadStartDecoder().wrapAndApplyHeader(buffer, offset, headerIn);
-        if (session != start.session())
+        final boolean isChange = RemoteMarkets.changesOf(session) == start.session();
+        final boolean isFromSource = isStarted && sourceId == source;
+        if (!isChange && (session != start.session() || isFromSource))
         {
             return;
         }
 
         final List<ReadPosition> from = new ArrayList<>();
         start.positions().forEach((current) -> from.add(new ReadPosition(current.epoch(), current.position(), current.txid())));
-        nodeName = start.nodeName();
+        final String node = start.nodeName();
         final byte[] lines = new byte[start.marketsLength()];
         start.getMarkets(lines, 0, lines.length);
         final List<String> names = MarketNameListCodec.decode(lines);
-        final Map<String, ReadPosition> known = known();
+        final Map<String, ReadPosition> starts = new TreeMap<>();
         for (int i = 0; i < Math.min(names.size(), from.size()); i++)
         {
-            final ReadPosition before = known.getOrDefault(names.get(i), ReadPosition.BEGINNING);
-            final boolean isSame = before.position() == from.get(i).position() && before.txid() == from.get(i).txid();
-            cursors.put(MarketId.of(names.get(i)), new MarketCursor(names.get(i), isSame ? before : from.get(i)));
+            starts.put(names.get(i), from.get(i));
         }
 
+        if (isChange)
+        {
+            starts.forEach((market, position) -> markets.onChange(market, position, isFromSource));
+            return;
+        }
+
+        markets.onStart(starts);
+        nodeName = node;
         isStarted = true;
         sessionFrameCount = 0;
         source = sourceId;
@@ -476,10 +469,17 @@ public final class RemoteFrames
     /** Delivers a frame. Returns false if the handler refuses it, so that the stream delivers it again. */
     private boolean onFrame(final DirectBuffer buffer, final int offset, final int length)
     {
-        final MarketCursor current = cursors.get(Entry.marketId(buffer, offset));
-        if (null == current)
+        final RemoteMarkets.Cursor current = markets.cursor(Entry.marketId(buffer, offset));
+        if (null == current && markets.ignores(Entry.marketId(buffer, offset)))
         {
             sessionFrameCount++;
+
+            return true;
+        }
+
+        if (null == current)
+        {
+            startSession(clock.nanoTime()); // The market's announcement was lost, or the server's version sends none.
 
             return true;
         }
@@ -530,7 +530,7 @@ public final class RemoteFrames
         }
     }
 
-    private boolean isNext(final MarketCursor current, final DirectBuffer buffer, final int offset)
+    private boolean isNext(final RemoteMarkets.Cursor current, final DirectBuffer buffer, final int offset)
     {
         if (0 == current.position)
         {
@@ -556,7 +556,7 @@ public final class RemoteFrames
         noNodeCount += ReadCode.NO_NODE == code ? 1 : 0;
         // A reader that has never started gives up, but only after it has tried each server.
         final boolean isTransient =
-            ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && (!cursors.isEmpty() || noNodeCount < servers.size()));
+            ReadCode.CLOSING == code || (ReadCode.NO_NODE == code && (markets.isPositioned() || noNodeCount < servers.size()));
         if (isTransient)
         {
             switchServer(clock.nanoTime());
@@ -568,7 +568,7 @@ public final class RemoteFrames
         }
         else
         {
-            end = ReaderException.fromServer(ReadCodes.of(code), decoder.text(), known().keySet());
+            end = ReaderException.fromServer(ReadCodes.of(code), decoder.text(), markets.known().keySet());
         }
     }
 
@@ -577,10 +577,7 @@ public final class RemoteFrames
      */
     public Map<String, ReadPosition> positions()
     {
-        final Map<String, ReadPosition> positions = new TreeMap<>();
-        cursors.values().forEach((current) -> positions.put(current.name, current.position()));
-
-        return positions;
+        return markets.positions();
     }
 
     boolean isAtHead()
@@ -590,12 +587,12 @@ public final class RemoteFrames
 
     long lagFrames()
     {
-        return lag.frames(hasUndelivered, clock.nanoTime());
+        return markets.isAnyMissing() ? BelayReader.UNKNOWN_LAG : lag.frames(hasUndelivered, clock.nanoTime());
     }
 
     boolean isStale()
     {
-        return isStarted && isStale;
+        return isStarted && (isStale || markets.isAnyMissing());
     }
 
     int serverIndex()

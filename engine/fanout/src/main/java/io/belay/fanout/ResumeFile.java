@@ -36,12 +36,15 @@ public final class ResumeFile implements AutoCloseable
     private final LivenessLocks.LockedFile lock;
     /** The positions of all markets ever read with this file, including those that are not being read now. */
     private final Map<String, ReadPosition> positions;
+    /** Whether an earlier reader has stored its positions at a time when it had no markets. */
+    final boolean wasStoredEmpty;
 
     private ResumeFile(final OutputFile file, final LivenessLocks.LockedFile lock, final Map<String, ReadPosition> positions)
     {
         this.file = file;
         this.lock = lock;
         this.positions = positions;
+        wasStoredEmpty = positions.isEmpty() && file.file().toFile().length() > FIRST_LINE.length();
     }
 
     /**
@@ -99,6 +102,26 @@ public final class ResumeFile implements AutoCloseable
     public Map<String, ReadPosition> load()
     {
         return new TreeMap<>(positions);
+    }
+
+    /** Makes a reader continue where the one that wrote this file has stopped. */
+    public BelayReader.Context resume(final BelayReader.Context context)
+    {
+        context.isContinued = wasStoredEmpty;
+
+        return context.positions(positions);
+    }
+
+    /** Like {@link #store(Map)} with a reader's positions, but also removes the markets that it knows to be deleted. */
+    public void storePositionsOf(final BelayReader reader)
+    {
+        store(reader.positions(), reader.changes);
+    }
+
+    void store(final Map<String, ReadPosition> next, final MarketChanges changes)
+    {
+        positions.keySet().removeIf(changes::isDeleted);
+        store(next);
     }
 
     /** Parses the file. People edit it by hand, so extra white space, empty lines and a byte order mark are tolerated. */

@@ -13,7 +13,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Reads each market from a server that has its new frames. Each market belongs to one session, and each server has at most one
  * session. While a server reports that its node is stale, the reader surveys all servers, and moves the markets that have
- * stopped there. Not thread-safe.
+ * stopped there. For a reader of all markets, one session at a time receives the new ones. Not thread-safe.
  */
 final class RoutedFrames
 {
@@ -39,6 +39,7 @@ final class RoutedFrames
     /** Whether the start positions are final. No frame is delivered before that. */
     private boolean isPositioned;
     private int surveyPollsLeft;
+    private int surveyedMarketCount;
     private int turn;
     private long endedStartCount;
 
@@ -62,6 +63,7 @@ final class RoutedFrames
     {
         final RemoteFrames session = new RemoteFrames(context, servers, clock, sessionIds);
         session.reportPositions(this::positions);
+        session.markets.takesNew &= sessions.isEmpty();
         sessions.add(session);
 
         return session;
@@ -96,9 +98,10 @@ final class RoutedFrames
         for (int i = 0; i < sessions.size(); i++)
         {
             final RemoteFrames other = sessions.get(i);
-            if (!other.equals(session) && other.serverIndex() == session.serverIndex())
+            if (!other.equals(session) && (other.serverIndex() == session.serverIndex() || session.markets.isExhausted()))
             {
                 session.positions().forEach((market, position) -> move(market, position, session, other));
+                end(session, other);
                 return;
             }
         }
@@ -110,8 +113,20 @@ final class RoutedFrames
         to.addMarket(market, position);
         if (!from.removeMarket(market))
         {
-            endedStartCount += from.startCount();
-            sessions.remove(from);
+            end(from, to);
+        }
+    }
+
+    /** Ends a session whose markets have all been moved or deleted. */
+    private void end(final RemoteFrames session, final RemoteFrames successor)
+    {
+        if (sessions.remove(session))
+        {
+            endedStartCount += session.startCount();
+            if (session.markets.takesNew)
+            {
+                successor.takeNewMarkets();
+            }
         }
     }
 
@@ -156,6 +171,13 @@ final class RoutedFrames
         {
             final Map<String, ReadPosition> stale = new TreeMap<>();
             sessions.stream().filter(RemoteFrames::isStale).forEach((session) -> stale.putAll(session.positions()));
+            final int marketCount = positions().size();
+            if (marketCount > surveyedMarketCount)
+            {
+                survey.close(); // Its streams are sized for the number of markets.
+            }
+
+            surveyedMarketCount = marketCount;
             survey.start(stale.keySet());
             surveyed = stale;
             surveyPollsLeft = SURVEY_POLLS_MIN;
@@ -200,7 +222,7 @@ final class RoutedFrames
             return;
         }
 
-        if (!isPositioned && context.isLiveOnly && !context.positions.containsKey(market))
+        if (!isPositioned && context.isLiveOnly && !context.positions.containsKey(market) && !position.requiresFirstFrame())
         {
             move(market, end, session, sessionAt(best));
         }

@@ -1,11 +1,5 @@
 package io.belay.cli.readers;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.Callable;
-
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesAction;
 import io.belay.cli.common.FilesSettings;
@@ -15,7 +9,6 @@ import io.belay.cli.journal.output.GracefulStop;
 import io.belay.cli.journal.print.Payload;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.CommittedFrame;
-import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ResumeFile;
 import io.belay.fanout.WhenGone;
 import io.belay.journal.HlcText;
@@ -28,6 +21,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
 
 /** {@code belay read}: prints frames as they are committed. */
 @Command(
@@ -64,7 +62,7 @@ public final class ReadCommand implements Callable<Integer>
     private static final long SAVE_INTERVAL_NS = 100_000_000;
 
     @Option(names = "--market", split = ",", paramLabel = "NAME",
-        description = "Market to read. May be repeated (default: all markets of the node).")
+        description = "Market to read. May be repeated (default: all markets of the node, including later ones).")
     private String[] markets = new String[0];
 
     @Option(names = "--all",
@@ -179,7 +177,7 @@ public final class ReadCommand implements Callable<Integer>
         // Closed last, so that the process does not exit before the others are.
         try (GracefulStop gracefulStop = new GracefulStop();
             ResumeFile file = null == resume ? null : ResumeFile.open(resume);
-            BelayReader reader = BelayReader.connect(context(null == file ? Map.of() : file.load()));
+            BelayReader reader = BelayReader.connect(null == file ? context() : file.resume(context()));
             PipedCommand command = null == exec ? null : PipedCommand.start(exec))
         {
             out = null == command ? spec.commandLine().getOut() : command.input();
@@ -220,7 +218,7 @@ public final class ReadCommand implements Callable<Integer>
     {
         if (null != file)
         {
-            file.store(reader.positions());
+            file.storePositionsOf(reader);
         }
 
         reader.store();
@@ -249,7 +247,7 @@ public final class ReadCommand implements Callable<Integer>
             "no response from server " + server + " or its nodes; waiting for them";
     }
 
-    private BelayReader.Context context(final Map<String, ReadPosition> savedPositions)
+    private BelayReader.Context context()
     {
         final BelayReader.Context context = new BelayReader.Context()
             .aeronDirectoryName(aeronDirectory).node(nodeName).from(server).name(name).liveOnly(!isFromFirst).journal(journal)
@@ -266,7 +264,7 @@ public final class ReadCommand implements Callable<Integer>
 
         try
         {
-            return context.positions(savedPositions).markets(markets);
+            return context.markets(markets);
         }
         catch (final IllegalArgumentException ex)
         {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +27,7 @@ final class AbsentReaders
     static final long RETURN_NS = TimeUnit.HOURS.toNanos(1);
 
     private final Path file;
+    private final LongPredicate isHosted;
     private final Map<Long, Long> seenNs = new HashMap<>();
     private final ReaderSnapshots snapshots;
     private boolean isLoaded;
@@ -33,6 +35,13 @@ final class AbsentReaders
 
     AbsentReaders(final Path nodeDirectory)
     {
+        this(nodeDirectory, (marketId) -> true);
+    }
+
+    /** @param isHosted tests whether the node currently has a market. All others are forgotten. */
+    AbsentReaders(final Path nodeDirectory, final LongPredicate isHosted)
+    {
+        this.isHosted = isHosted;
         file = nodeDirectory.resolve(FILE);
         snapshots = new ReaderSnapshots(nodeDirectory);
     }
@@ -69,6 +78,8 @@ final class AbsentReaders
             seenNs.clear();
         }
 
+        snapshots.retainMarkets(isHosted);
+        seenNs.keySet().removeIf((id) -> !isHosted.test(id));
         final Set<Long> read = marketsOf(present.stream());
         seenNs.keySet().removeAll(read);
         final List<Long> late = seenNs.keySet().stream().filter((id) -> nowNs - seenNs.get(id) >= RETURN_NS).toList();
@@ -88,9 +99,10 @@ final class AbsentReaders
         return seenNs.containsKey(marketId);
     }
 
-    private static Set<Long> marketsOf(final Stream<ObservedReader> readers)
+    private Set<Long> marketsOf(final Stream<ObservedReader> readers)
     {
-        return readers.flatMap((reader) -> reader.markets().stream()).map(ObservedReader.Market::id).collect(Collectors.toSet());
+        return readers.flatMap((reader) -> reader.markets().stream()).map(ObservedReader.Market::id).filter(isHosted::test)
+            .collect(Collectors.toSet());
     }
 
     private void save(final Set<Long> marketIds)

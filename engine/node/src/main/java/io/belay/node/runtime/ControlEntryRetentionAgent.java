@@ -7,16 +7,18 @@ import io.belay.journal.EntryHolder;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.StoredSnapshot;
 import io.belay.node.NodeConfig;
-import io.belay.replication.MarketDefinition;
+import io.belay.wire.MarketId;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +37,8 @@ final class ControlEntryRetentionAgent implements Agent
     private final Map<Long, Long> snapshotPositions = new HashMap<>();
     private final Map<Long, Long> snapshotTxids = new HashMap<>();
     private final NodeConfig config;
+    private final Map<Long, String> marketNames = new ConcurrentHashMap<>();
+    private volatile boolean hasLimits;
     private volatile List<RetentionProbe.Hold> holds = List.of();
     private long startNs;
     private long checkedNs;
@@ -48,12 +52,38 @@ final class ControlEntryRetentionAgent implements Agent
         this.config = config;
         nodeId = config.self().id();
         coldReader = FilesConfig.readerName(config.self().name());
-        absentReaders = new AbsentReaders(config.directory());
+        config.markets().forEach((market) -> marketNames.put(market.marketId(), market.name()));
+        absentReaders = new AbsentReaders(config.directory(), marketNames::containsKey);
+        hasLimits = config.retentionBytes() > 0 || config.retentionAgeMs() > 0;
         holder = journal.newHolder("control entries");
-        if (0 == config.retentionBytes() && 0 == config.retentionAgeMs())
+        if (!hasLimits)
         {
-            absentReaders.onStart(Map.of()); // The agent does not run. Setting a limit later is not an upgrade.
+            absentReaders.onStart(Map.of()); // The agent is idle. Setting a limit later is not an upgrade.
         }
+    }
+
+    /** Adds a market, before its first snapshot. The configured markets are known from the start. Thread-safe. */
+    void addMarket(final long marketId, final String name)
+    {
+        marketNames.put(marketId, name);
+    }
+
+    /** Makes the next check release all that is retained for a market. Thread-safe. */
+    void removeMarket(final long marketId)
+    {
+        marketNames.remove(marketId);
+    }
+
+    /** Returns a thread-safe live view of the markets' ids. */
+    Set<Long> marketIds()
+    {
+        return Collections.unmodifiableSet(marketNames.keySet());
+    }
+
+    /** Starts checking the readers, because the journal now has a retention limit. Thread-safe. */
+    void onRetentionLimited()
+    {
+        hasLimits = true;
     }
 
     /** Records a market's newest snapshot, or null. Its entries are retained until the readers have been checked. */
@@ -93,7 +123,12 @@ final class ControlEntryRetentionAgent implements Agent
         if (nowNs - checkedNs >= ReaderRetentionAgent.CHECK_INTERVAL_NS && nowNs - startNs >= ReaderRetentionAgent.RECONNECT_NS)
         {
             checkedNs = nowNs;
-            check();
+            snapshotPositions.keySet().retainAll(marketNames.keySet());
+            snapshotTxids.keySet().retainAll(marketNames.keySet());
+            if (hasLimits)
+            {
+                check();
+            }
         }
 
         return 0;
@@ -108,8 +143,7 @@ final class ControlEntryRetentionAgent implements Agent
                 .filter((reader) -> nodeId == reader.nodeId() && !coldReader.equals(reader.name()))
                 .filter((reader) -> reader.isAlive() || !reader.name().isEmpty()).toList();
             final Set<Long> awaited = absentReaders.update(readers, snapshotTxids, checkedNs);
-            holds = Stream.concat(readers.stream().map(this::holdOf),
-                config.markets().stream().filter((market) -> awaited.contains(market.marketId())).map(this::absentHold)).toList();
+            holds = Stream.concat(readers.stream().map(this::holdOf), awaited.stream().sorted().map(this::absentHold)).toList();
             holder.holdFrom(holds.stream().mapToLong(RetentionProbe.Hold::sequence).min().orElse(Long.MAX_VALUE));
         }
         catch (final IOException ignore)
@@ -127,10 +161,12 @@ final class ControlEntryRetentionAgent implements Agent
             "it is a drop copy, or of version 0.3.0 or earlier, and needs the control entries after a snapshot");
     }
 
-    private RetentionProbe.Hold absentHold(final MarketDefinition market)
+    private RetentionProbe.Hold absentHold(final long marketId)
     {
-        return new RetentionProbe.Hold("the snapshot of market " + market.name(), neededFrom(market.marketId(), 0),
-            absentReaders.isRecent(market.marketId()) ? "a reader that needs the control entries after it has disconnected" :
+        final String name = marketNames.getOrDefault(marketId, MarketId.toHex(marketId));
+
+        return new RetentionProbe.Hold("the snapshot of market " + name, neededFrom(marketId, 0),
+            absentReaders.isRecent(marketId) ? "a reader that needs the control entries after it has disconnected" :
             "a drop copy, or a reader of version 0.3.0 or earlier, may start from it. Store a snapshot of a later txid or, if " +
             "there is no such reader, delete " + config.directory().resolve(ReaderSnapshots.FILE));
     }

@@ -1,5 +1,6 @@
 package io.belay.node.runtime;
 
+import io.belay.fanout.NamedReader;
 import io.belay.fanout.ObservedReader;
 import io.belay.files.FilesConfig;
 import io.belay.journal.ChronicleJournal;
@@ -40,6 +41,7 @@ final class ReaderRetentionAgent implements Agent
     private final Set<Long> marketIds;
     private final LongPredicate isOwned;
     private final String coldReader;
+    private final int nodeId;
     private final boolean hasColdTier;
     private final ChronicleJournal journal;
     private final EntryHolder holder;
@@ -55,7 +57,7 @@ final class ReaderRetentionAgent implements Agent
      *
      * @param driverDirectory the directory that contains the readers' progress files.
      * @param retentionFile           publishes the size retained for each reader.
-     * @param marketIds       the ids of the node's markets.
+     * @param marketIds       the ids of the node's markets. A live view must be readable on this agent's thread.
      * @param isOwned         tests whether the node owns a market.
      * @param journal         the node's journal.
      * @param config          the node's configuration.
@@ -80,6 +82,7 @@ final class ReaderRetentionAgent implements Agent
         this.clock = clock;
         this.log = log;
         coldReader = FilesConfig.readerName(config.self().name());
+        nodeId = config.self().id();
         hasColdTier = config.hasColdTier();
         holder = journal.newHolder("readers", config.readersKeepBytes());
         holder.holdFrom(1);
@@ -125,6 +128,14 @@ final class ReaderRetentionAgent implements Agent
                 }
             }
 
+            for (final NamedReader reader : NamedReader.in(driverDirectory))
+            {
+                if (nodeId == reader.nodeId() && null != reader.permitted() && !reader.permitted().isLimited())
+                {
+                    from = Math.min(from, sequences.merge(reader.name(), unseenFrom(reader), Math::min));
+                }
+            }
+
             if (hasColdTier && !sequences.containsKey(coldReader))
             {
                 // The uploader has not read since the driver started, so nothing is known to be in the cold tier.
@@ -141,6 +152,13 @@ final class ReaderRetentionAgent implements Agent
         {
             // The driver and its directory are gone, which the node will detect. Until then the same files are retained.
         }
+    }
+
+    /** Returns the first sequence that a reader of all markets needs for those that were created while it was away. */
+    private long unseenFrom(final NamedReader reader)
+    {
+        return marketIds.stream().filter((id) -> reader.hasNotSeen(id) && journal.firstTxid(id) <= 1)
+            .mapToLong((id) -> journal.sequenceAfterTxid(id, 0)).min().orElse(Long.MAX_VALUE);
     }
 
     /** Returns what each named reader needs. Thread-safe. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +43,11 @@ final class ReaderSnapshots
     void add(final long marketId, final long txid)
     {
         txidByMarket.put(marketId, txid);
+    }
+
+    void retainMarkets(final LongPredicate isHosted)
+    {
+        txidByMarket.keySet().removeIf((id) -> !isHosted.test(id));
     }
 
     /** Forgets all snapshots, and returns true, if an operator has deleted the file. */

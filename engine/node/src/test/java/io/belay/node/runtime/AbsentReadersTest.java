@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,20 @@ class AbsentReadersTest
 {
     private static final Map<Long, Long> NONE = Map.of();
     private static final long YEAR_NS = 365 * 24 * AbsentReaders.RETURN_NS;
+
+    @Test
+    void shouldForgetDeletedMarket(@TempDir final Path directory) throws IOException
+    {
+        final Set<Long> hosted = new HashSet<>(Set.of(1L, 2L));
+        final AbsentReaders readers = new AbsentReaders(directory, hosted::contains);
+        readers.onStart(Map.of(1L, 5L));
+        readers.update(List.of(reader("", 2)), Map.of(1L, 5L), 0);
+        assertEquals(hosted, readers.update(List.of(), Map.of(1L, 5L), 0));
+
+        hosted.clear();
+        assertEquals(Set.of(), readers.update(List.of(reader("stopped", 2)), Map.of(), 0));
+        assertEquals(Set.of(), new AbsentReaders(directory).update(List.of(), Map.of(), 0));
+    }
 
     @Test
     void shouldKeepSnapshotsFromBeforeAnUpgradeUntilReplacedOrReleased(@TempDir final Path directory) throws IOException
