@@ -39,7 +39,8 @@ record InstalledUnit(Path root, Path program, List<String> lines)
     /** Returns the unit with the program's full path, because systemd's verification requires the program to exist. */
     String textWithProgram()
     {
-        return String.join("\n", lines).replace("\nExecStart=belay ", "\nExecStart=" + program + " ") + "\n";
+        return String.join("\n", lines).replace("\nExecStart=belay ", "\nExecStart=" + program + " ")
+            .replace("\nExecReload=belay ", "\nExecReload=" + program + " ") + "\n";
     }
 
     private String value(final String key)
