@@ -526,7 +526,8 @@ class BelayClientTest
                 final int at = random.nextInt(OUTCOME_LENGTH);
                 node.message.putByte(at, (byte)(node.message.getByte(at) ^ (1 << random.nextInt(8))));
             }
-            if (FakeNode.CLIENT_REPLACED == node.message.getByte(CODE_OFFSET))
+            if (FakeNode.CLIENT_REPLACED == node.message.getByte(CODE_OFFSET) ||
+                RefusalCode.UNKNOWN_MARKET == RefusalCode.of(Byte.toUnsignedInt(node.message.getByte(CODE_OFFSET))))
             {
                 continue; // The client would believe it, and stop using the market.
             }
