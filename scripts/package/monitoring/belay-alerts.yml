@@ -70,7 +70,7 @@ groups:
             or 0 * max by (job, market) (belay_market_info{role="follower",state="OWNER_SILENT"})
             or 0 * max by (job, market) (belay_expected_market or belay_market_info)
               unless on (job) (up == 0 or belay_expected_node unless on (job, node) belay_node_up)
-          ) == 0)
+          ) == 0 unless on (job, market) belay_deleted_market)
           or max by (job) (belay_node_up) == 0
             unless on (job) (up == 0 or belay_expected_node unless on (job, node) belay_node_up)
         for: 15s
@@ -95,6 +95,14 @@ groups:
         annotations:
           summary: "Markets of {{ $labels.node }} that accept no appends until they have a second replica: {{ $value }}."
           runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-market-is-below-its-minimum-w"
+      - alert: BelayMarketsConflicting
+        expr: count by (job) (max by (job, market) (belay_market_conflicting) == 1)
+        for: 15s
+        labels:
+          severity: page
+        annotations:
+          summary: "Markets that were closed because they were created twice: {{ $value }}."
+          runbook: "/usr/share/doc/belay/manual/runbooks/diverged-logs.md#a-market-was-created-twice"
       - alert: BelayNodeStalled
         expr: belay_node_stalled == 1
         for: 10s

@@ -1549,3 +1549,22 @@ tests:
         exp_samples:
           - { labels: '{alertname="BelayMetricsDown"}', value: 1 }
           - { labels: '{alertname="BelayMarketsDown"}', value: 1 }
+  - name: A machine without a running node still expects a deleted market, and later a market is created twice
+    interval: 1m
+    input_series:
+      - { series: 'belay_node_up{job="belay",instance="a",node="alpha"}', values: 1x9 }
+      - { series: 'belay_deleted_market{job="belay",instance="a",market="OLD"}', values: 1x9 }
+      - { series: 'belay_expected_market{job="belay",instance="c",market="OLD"}', values: 1x9 }
+      - { series: 'belay_expected_market{job="belay",instance="c",market="LOST"}', values: _x5 1x4 }
+      - { series: 'belay_market_conflicting{job="belay",instance="a",node="alpha",market="M"}', values: 0x4 1x4 }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayMarketsDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]
+      - expr: count(ALERTS{alertname="BelayMarketsConflicting",alertstate="firing"})
+        eval_time: 4m
+      - expr: count(ALERTS{alertname="BelayMarketsConflicting",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{ value: 1 }]

@@ -1,10 +1,30 @@
 package io.belay.system;
 
-import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertIterableEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.cli.watch.CoordinatorMetrics;
+import io.belay.cli.watch.ExpectedResources;
+import io.belay.cli.watch.Metrics;
+import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredStores;
+import io.belay.cli.watch.RedisMetrics;
+import io.belay.cli.watch.RedisStatusFile;
+import io.belay.fanout.BelayReader;
+import io.belay.files.FilesDirectory;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.pull.AnnouncementLog;
+import io.belay.files.pull.DownloadCounter;
+import io.belay.fixture.Cluster;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.RunningNode;
+import io.belay.node.Settings;
+import io.belay.support.internal.log.Loggers;
+import io.belay.support.lock.LivenessLocks;
+import io.belay.transport.Await;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,28 +42,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.belay.cli.watch.CoordinatorMetrics;
-import io.belay.cli.watch.ExpectedResources;
-import io.belay.cli.watch.Metrics;
-import io.belay.cli.watch.MonitoredNodes;
-import io.belay.cli.watch.MonitoredStores;
-import io.belay.cli.watch.RedisMetrics;
-import io.belay.cli.watch.RedisStatusFile;
-import io.belay.fanout.BelayReader;
-import io.belay.files.FilesDirectory;
-import io.belay.files.cold.RecoveryPoint;
-import io.belay.files.pull.AnnouncementLog;
-import io.belay.files.pull.DownloadCounter;
-import io.belay.fixture.Cluster;
-import io.belay.node.RunningNode;
-import io.belay.node.Settings;
-import io.belay.support.internal.log.Loggers;
-import io.belay.support.lock.LivenessLocks;
-import io.belay.transport.Await;
-import org.agrona.CloseHelper;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks the manual's table of metrics against the exporter's output. With {@code -Dbelay.golden.write=true}, rewrites the table.
@@ -84,6 +87,8 @@ class MetricsPageTest
             .with("belay.markets", BTC + ",limits,spare," + CountingMachine.MARKET)
             .with("belay.kv.limits.markets", "limits,spare").withGamma().with("belay.market.spare.followers", Cluster.GAMMA);
         closeables.push(cluster);
+        new MarketListFile(directory) // The exporter takes this for the directory of a stopped node.
+            .append(List.of(MarketRecord.advanced(MarketId.of("expired"), "", MarketRecord.State.DELETED, 0)));
         final RunningNode owner = cluster.start(ALPHA);
         final RunningNode standby = cluster.start(BETA);
         cluster.start(Cluster.GAMMA);
@@ -159,8 +164,9 @@ class MetricsPageTest
     private void scrape(final Path node)
     {
         final Settings settings =
-            new Settings().with("belay.node.alpha.id", "1", "test").with("belay.kv.limits.markets", "limits", "test");
-        final List<MonitoredNodes.NodeSample> nodes = new MonitoredNodes(List.of(node), null).sample();
+            new Settings().with("belay.node.alpha.id", "1", "test").with("belay.kv.limits.markets", "limits", "test")
+                .with("belay.markets", "expired", "test");
+        final List<MonitoredNodes.NodeSample> nodes = new MonitoredNodes(List.of(node, directory), null).sample();
         final String text = Metrics.of(nodes, new ExpectedResources(settings),
             new CoordinatorMetrics(List.of(directory.resolve("c1")), settings), stores.sample(nodes),
             new RedisMetrics(null, null), false);

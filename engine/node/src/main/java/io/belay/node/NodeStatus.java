@@ -849,7 +849,7 @@ public record NodeStatus(
                 errors.values().stream().filter((error) -> isWaiting || !error.isNotice()).toList(),
                 SeenCoordinators.of(
                     table.names(), counters.value(NodeField.COORDINATOR), counters.value(NodeField.COORDINATORS_AWAY)),
-                ReaderStatuses.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table.markets()),
+                ReaderStatuses.of(mark.aeronDirectory(), mark.nodeId(), mark.instance(), table),
                 NodeBackups.of(ColdTierFile.read(directory), 0 != counters.value(NodeField.COLD_TIER),
                     isAlive, markets, System.currentTimeMillis()));
         }

@@ -24,18 +24,18 @@ public final class ReaderStatuses
     {
     }
 
-    /** Returns the readers of one node, sorted by name. The result is empty if the node publishes no markets to compare with. */
+    /** Returns the readers of one node, sorted by name. The result is empty if the node publishes no table to compare with. */
     static List<NodeStatus.Reader> of(
-        final String aeronDirectory, final long nodeId, final long instance, final List<NodeStatus.Market> markets)
+        final String aeronDirectory, final long nodeId, final long instance, final MarketTable.Contents table)
     {
-        if (markets.isEmpty())
+        if (!table.exists())
         {
             return List.of();
         }
 
         final Map<Long, Long> committed = new HashMap<>();
         final Map<String, Long> kept = new ReaderRetentionFile(aeronDirectory, nodeId, instance).read();
-        markets.forEach((market) -> committed.put(market.id(), market.committedTxid()));
+        table.markets().forEach((market) -> committed.put(market.id(), market.committedTxid()));
         try
         {
             return ObservedReader.in(Path.of(aeronDirectory)).stream()

@@ -1,13 +1,5 @@
 package io.belay.node;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
-
 import io.belay.journal.EpochChain;
 import io.belay.journal.JournalException;
 import io.belay.journal.JournalFiles;
@@ -17,7 +9,19 @@ import io.belay.journal.Markets;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.wire.MarketNames;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Reads the status of markets from the journal, for a node whose market table is gone after a stop or a reboot.
@@ -31,17 +35,28 @@ final class StoredMarkets
     private final int nodeId;
     private final MarketNames names = new MarketNames();
     private final SnapshotFiles snapshots;
+    private final MarketList list;
 
     private StoredMarkets(final Path directory, final int nodeId)
     {
         this.nodeId = nodeId;
         snapshots = new SnapshotFiles(directory.resolve(SnapshotFiles.FOLDER));
         MarketNamesFile.addTo(names, NodeConfig.journalIn(directory));
+        try
+        {
+            list = MarketListFile.read(directory);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException("cannot read the market list of the stopped node: " + ex.getMessage(), ex);
+        }
     }
 
     /**
      * Returns the markets, sorted by name. The result is empty if the journal is unreadable. If the journal is corrupt, the
      * result reflects the entries before the corruption.
+     *
+     * @throws UncheckedIOException if the market list cannot be read.
      */
     static List<NodeStatus.Market> read(final Path directory, final int nodeId)
     {
@@ -57,7 +72,14 @@ final class StoredMarkets
         }
 
         final List<NodeStatus.Market> statuses = new ArrayList<>();
-        markets.all().forEach((market) -> statuses.add(stored.market(market)));
+        stored.list.markets().forEach((listed) -> markets.getOrCreate(listed.marketId()));
+        for (final MarketHistory market : markets.all())
+        {
+            if (!stored.list.isDeleted(market.marketId()))
+            {
+                statuses.add(stored.market(market));
+            }
+        }
         statuses.sort(Comparator.comparing(NodeStatus.Market::name));
 
         return statuses;
@@ -85,8 +107,14 @@ final class StoredMarkets
         }
 
         addSnapshot(history.marketId(), values);
+        final MarketRecord listed = list.get(history.marketId());
+        if (null != listed && !listed.isOpen())
+        {
+            values.put(MarketField.LIST_STATE, MarketTable.CLOSED | (listed.isConflicting() ? MarketTable.CONFLICTING : 0L));
+        }
 
-        return new NodeStatus.Market(names.show(history.marketId()), history.marketId(), values, Map.of());
+        return new NodeStatus.Market(
+            null == listed ? names.show(history.marketId()) : listed.name(), history.marketId(), values, Map.of());
     }
 
     private void addSnapshot(final long marketId, final Map<MarketField, Long> values)

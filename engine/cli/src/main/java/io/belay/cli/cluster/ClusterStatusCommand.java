@@ -1,10 +1,5 @@
 package io.belay.cli.cluster;
 
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
-
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.CoordinatorQuery;
 import io.belay.cli.common.LinkOptions;
@@ -16,16 +11,23 @@ import io.belay.cli.status.StatusCommand;
 import io.belay.cli.status.StatusWatch;
 import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.ClusterView;
+import io.belay.cli.watch.MonitoredSettings;
 import io.belay.node.CoordinatorConfig;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.ClusterStatusMode;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.process.OutputPipeMonitor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** The {@code belay cluster status} command, which shows the health of all nodes, coordinators and markets. */
 @Command(
@@ -128,6 +130,8 @@ final class ClusterStatusCommand implements Callable<Integer>
         final PrintWriter out = spec.commandLine().getOut();
         try (GracefulStop gracefulStop = new GracefulStop(); ClusterPoller poller = new ClusterPoller(settings))
         {
+            final MonitoredSettings reloads =
+                isWatching ? new MonitoredSettings(settings, List.of(), Loggers.of(ClusterStatusCommand.class)) : null;
             ClusterView view = poller.poll();
             if (null != poller.queryResult())
             {
@@ -145,6 +149,7 @@ final class ClusterStatusCommand implements Callable<Integer>
                     return ExitCodes.OUTPUT_CLOSED;
                 }
 
+                reloads.poll(poller::reload);
                 view = poller.poll();
                 print(view, poller, settings, terminal);
             }
@@ -181,8 +186,8 @@ final class ClusterStatusCommand implements Callable<Integer>
         {
             final List<String> lines = new ClusterText(view, poller, CoordinatorQuery.nodeNames(settings), isAll).lines();
             final List<Object> states = List.of(view.reasons(), view.warnings(), view.coordinators(), poller.secrets(),
-                view.markets().stream().map((market) -> List.of(market.owner(), market.standby(), market.nextFailureEffect()))
-                .toList());
+                view.markets().stream().map((market) -> List.of(market.name(), market.owner(), market.standby(),
+                market.nextFailureEffect(), "CLOSED".equals(market.state()))).toList());
             if (!isWatching)
             {
                 lines.forEach(out::println);

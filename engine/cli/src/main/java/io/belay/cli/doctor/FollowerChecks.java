@@ -1,17 +1,20 @@
 package io.belay.cli.doctor;
 
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
-
 import io.belay.driver.Check;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketFollower;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.replication.MarketDefinition;
+
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Checks that the markets with a minimum W of 2 can replace a replica, and that the followers known to a node are healthy. */
 final class FollowerChecks
@@ -27,12 +30,12 @@ final class FollowerChecks
     static List<Check> of(final NodeConfig config, final boolean isRunning)
     {
         final List<Check> checks = new ArrayList<>();
-        if (config.markets().stream().anyMatch((market) -> market.wMin() > 1))
+        if (definitions(config).anyMatch((market) -> market.wMin() > 1))
         {
             checks.add(minimumW(config));
         }
 
-        if (isRunning && config.markets().stream().anyMatch(MarketDefinition::hasFollowers))
+        if (isRunning && definitions(config).anyMatch(MarketDefinition::hasFollowers))
         {
             checks.add(followers(config));
         }
@@ -40,11 +43,16 @@ final class FollowerChecks
         return checks;
     }
 
+    private static Stream<MarketDefinition> definitions(final NodeConfig config)
+    {
+        return Stream.concat(config.markets().stream(), config.marketSettings().dynamicDefinitions().stream()).distinct();
+    }
+
     private static Check minimumW(final NodeConfig config)
     {
         final Map<Integer, String> sites =
             config.nodes().values().stream().collect(Collectors.toMap(NodeConfig.NodeAddress::id, NodeConfig.NodeAddress::site));
-        final List<String> exposed = config.markets().stream()
+        final List<String> exposed = definitions(config)
             .filter((market) -> market.wMin() > 1 && market.memberNodeIds().stream()
                 .filter((id) -> id != market.ownerNodeId() && id != market.standbyNodeId())
                 .noneMatch((id) -> sites.get(id).equals(sites.get(market.ownerNodeId()))))
@@ -69,12 +77,16 @@ final class FollowerChecks
             return Check.unknown(FOLLOWERS, FOLLOWING, "cannot read the node's status: " + ex.getMessage());
         }
 
-        if (!status.alive() || status.starting() || status.isStalled())
+        if (!status.alive() || status.starting() || status.isStalled() || PublishedMarkets.isTableMissing(status))
         {
             return Check.unknown(FOLLOWERS, FOLLOWING, "the node publishes no current status");
         }
 
-        if (status.markets().stream().noneMatch(NodeStatus.Market::hasFollowers))
+        // The markets with followers may all have been deleted, or not have been created yet.
+        final Set<String> configured = config.markets().stream().filter(MarketDefinition::hasFollowers)
+            .map(MarketDefinition::name).collect(Collectors.toSet());
+        if (status.markets().stream().noneMatch(NodeStatus.Market::hasFollowers) &&
+            status.markets().stream().anyMatch((market) -> configured.contains(market.name())))
         {
             return Check.of(FOLLOWERS, "not in effect", FOLLOWING).warning(
                 "the running node is of version 0.3, or started before belay.market.followers was set", "restart the node");

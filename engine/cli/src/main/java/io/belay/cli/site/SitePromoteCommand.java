@@ -1,12 +1,5 @@
 package io.belay.cli.site;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
-
 import io.belay.cli.common.ChangeOptions;
 import io.belay.cli.common.ConfigOptions;
 import io.belay.cli.common.FilesSettings;
@@ -18,6 +11,7 @@ import io.belay.journal.EntryRetiredException;
 import io.belay.journal.HlcText;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotException;
+import io.belay.node.MayGoAlone;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -33,6 +27,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 
 /** {@code belay site promote}: makes a follower the owner of the markets of a lost site, at a consistent point. */
 @Command(
@@ -113,7 +114,8 @@ public final class SitePromoteCommand implements Callable<Integer>
 
             final Change change = client.operator().promoteSite(true, timeoutNs);
             options.printResult("promote the site", change);
-            if (change.isDone() && config.markets().stream().anyMatch((market) -> Alone.ARBITER == market.alone()))
+            if (change.isDone() && (config.markets().stream().anyMatch((market) -> Alone.ARBITER == market.alone()) ||
+                lost.stream().anyMatch((market) -> MayGoAlone.COORDINATORS == market.mayGoAlone())))
             {
                 note("There is no failover while a majority of the coordinators is down. If they were at the lost site, " +
                     "recreate them here; see the runbook site-lost.md.");
@@ -130,8 +132,10 @@ public final class SitePromoteCommand implements Callable<Integer>
 
     private static boolean isMember(final NodeConfig config, final NodeStatus.Market market)
     {
-        return config.markets().stream()
-            .anyMatch((each) -> each.marketId() == market.id() && each.memberNodeIds().contains(config.self().id()));
+        // The members of a created market depend on its first placement, which the node knows.
+        return config.markets().stream().filter((each) -> each.marketId() == market.id()).findFirst()
+            .map((each) -> each.memberNodeIds().contains(config.self().id()))
+            .orElseGet(() -> market.hasFollowers() && !"-".equals(market.role()));
     }
 
     private static boolean isLocal(final NodeConfig config, final String node)

@@ -3,6 +3,7 @@ package io.belay.cli.status;
 import io.belay.cli.common.DefineOptions;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.journal.output.Format;
+import io.belay.cli.watch.MarketLifecycle;
 import io.belay.journal.ReadPermission;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketBackup;
@@ -14,6 +15,7 @@ import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.Durations;
 import io.belay.node.status.ObservedReplica;
+import io.belay.node.status.PublishedMarkets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -44,7 +46,7 @@ import java.util.concurrent.Callable;
     exitCodeList = {
         "0:the node and its markets are healthy",
         "1:a market is not live, follows no owner, or has a slow standby or fewer replicas than configured; " +
-            "a follower is not FOLLOWING; a backup is not OK; the disk is " +
+            "a market was created twice; a follower is not FOLLOWING; a backup is not OK; the disk is " +
             "full; a background task is blocked; a coordinator is unavailable; or the node is starting or stalled",
         "2:invalid command line or configuration",
         "4:the node or its media driver is not running, or no node has run in the directory",
@@ -268,16 +270,17 @@ public final class StatusCommand implements Callable<Integer>
      */
     private static int exitStatusOf(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
-        final int exitStatus = exitStatusIgnoringBackups(status, markets);
+        final List<NodeStatus.Market> settled = MarketLifecycle.settled(markets);
+        final int exitStatus = exitStatusIgnoringBackups(status, settled);
         final boolean hasBadBackup = status.backups().hasStatusFile() &&
-            !status.backups().select(markets).values().stream().allMatch(MarketBackup::isOk);
+            !status.backups().select(settled).values().stream().allMatch(MarketBackup::isOk);
 
         return ExitCodes.OK == exitStatus && hasBadBackup ? ExitCodes.NEGATIVE : exitStatus;
     }
 
     private static int exitStatusIgnoringBackups(final NodeStatus status, final List<NodeStatus.Market> markets)
     {
-        if (status.starting())
+        if (status.starting() || PublishedMarkets.isTableMissing(status))
         {
             return ExitCodes.NEGATIVE;
         }
@@ -290,7 +293,7 @@ public final class StatusCommand implements Callable<Integer>
         return !status.isStalled() && !status.isJournalWaiting() && !status.coordinators().isSilent() &&
             status.coordinators().away().isEmpty() && 0 == status.value(NodeField.BLOCKED_TASKS) &&
             markets.stream().allMatch((market) -> market.isWell() && !market.isShortOfDisks() && !market.isStandbySlow() &&
-                market.followers().stream().allMatch(MarketFollower::isWell)) ?
+                !market.isConflicting() && market.followers().stream().allMatch(MarketFollower::isWell)) ?
             ExitCodes.OK : ExitCodes.NEGATIVE;
     }
 

@@ -1,6 +1,7 @@
 package io.belay.cli.status;
 
 import io.belay.cli.watch.FollowerJson;
+import io.belay.cli.watch.MarketLifecycle;
 import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketField;
 import io.belay.node.MetricDefinition;
@@ -202,6 +203,7 @@ public final class StatusJson
         }
 
         FollowerJson.writeMarket(market, line);
+        MarketLifecycle.writeTo(market, line);
         FollowerJson.writeFollowers(market.followers(), line);
         if (status.backups().markets().containsKey(market.name()))
         {

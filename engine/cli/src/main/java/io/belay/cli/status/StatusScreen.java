@@ -2,6 +2,7 @@ package io.belay.cli.status;
 
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.watch.BackupProblem;
+import io.belay.cli.watch.MarketLifecycle;
 import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketBackup;
 import io.belay.node.NodeCounters.NodeField;
@@ -206,7 +207,8 @@ final class StatusScreen
         final TextTable<NodeStatus.Market> table = new TextTable<>(markets, 1);
         table.left("MARKET", (market) -> abbreviate(market.name(), nameLength)).width(nameLength);
         table.left(stateAndRate("STATE", "/s"), (market) ->
-            stateAndRate(market.state(), CompactNumbers.count(rates.framesPerSecond(market)))).width(STATE_AND_RATE_LENGTH);
+            stateAndRate(MarketLifecycle.stateOf(market), CompactNumbers.count(rates.framesPerSecond(market))))
+            .width(STATE_AND_RATE_LENGTH);
         valueColumn(table, "LAG", (market) -> lag(market.isOwner(), true, market.ownLag()));
         valueColumn(table, "BYTES", (market) -> lag(market.isOwner(), true, market.ownLagBytes()));
         valueColumn(table, "TIME", (market) -> CompactNumbers.time(market.ownLagNs()));

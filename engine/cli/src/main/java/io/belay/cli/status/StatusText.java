@@ -3,6 +3,7 @@ package io.belay.cli.status;
 import io.belay.cli.common.CompactNumbers;
 import io.belay.cli.common.Terminal;
 import io.belay.cli.watch.BackupProblem;
+import io.belay.cli.watch.MarketLifecycle;
 import io.belay.cli.watch.NodeTasks;
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
@@ -14,6 +15,7 @@ import io.belay.node.SeenCoordinators;
 import io.belay.node.runtime.BatchStorage;
 import io.belay.node.status.LinkStatus;
 import io.belay.node.status.ObservedReplica;
+import io.belay.node.status.PublishedMarkets;
 import io.belay.support.text.Paragraph;
 import io.belay.support.text.TerminalText;
 import io.belay.support.text.TextTable;
@@ -125,6 +127,12 @@ public final class StatusText
         }
 
         NodeTasks.of(status).forEach((task) -> out.println(oneLine(task.message())));
+        if (status.alive() && !status.starting() && status.markets().isEmpty())
+        {
+            out.println(PublishedMarkets.isTableMissing(status) ?
+                "the markets are UNKNOWN, because their table is missing from aeron.dir: restart the node" :
+                "the node has no markets; see 'belay market create'");
+        }
         markets(status, markets, width, out);
         followers(status.alive() ? markets : List.of(), width, out);
         backups(status.backups().select(markets), width, out);
@@ -326,6 +334,15 @@ public final class StatusText
         if (!status.alive())
         {
             notes.add(status.values().isEmpty() ? "read from the journal" : "last known state");
+        }
+
+        if (market.isClosed())
+        {
+            notes.add(market.isConflicting() ? "CONFLICT: " + MarketLifecycle.CONFLICT_ADVICE : "closed");
+        }
+        else if (status.alive() && market.isJustCreated())
+        {
+            notes.add("just created");
         }
 
         if (status.alive() && market.isConfirmedSpare())

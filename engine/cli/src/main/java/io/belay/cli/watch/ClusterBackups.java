@@ -29,7 +29,8 @@ final class ClusterBackups
             for (final NodeStatus.Market row : node.markets())
             {
                 final MarketBackup backup = node.report().backups().markets().get(row.name());
-                if (null != backup)
+                if (null != backup && owners.containsKey(row.name()) &&
+                    !(row.isJustCreated() && MarketBackup.State.UNKNOWN == backup.state()))
                 {
                     final boolean isDeposed = row.isOwner() && !node.name().equals(owners.get(row.name()));
                     combined.merge(row.name(), attributedTo(node.name(), backup, isDeposed), ClusterBackups::choose);

@@ -1,17 +1,5 @@
 package io.belay.cli.watch;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.BelayDriver;
@@ -26,6 +14,20 @@ import io.belay.transport.AcceptedSecrets;
 import io.belay.transport.HostAddress;
 import org.agrona.CloseHelper;
 
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Polls all nodes and coordinators of a configuration through its own embedded media driver. Not thread-safe. */
 public final class ClusterPoller implements AutoCloseable
 {
@@ -38,12 +40,14 @@ public final class ClusterPoller implements AutoCloseable
     /** After this long without a poll, the coordinators' previous response is too old to use. */
     private static final long STALE_AFTER_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Map<String, String> endpoints = new TreeMap<>();
-    private final Map<String, String> sites = new HashMap<>();
-    private final List<String> markets;
+    /** The directory of this machine's node, or null. */
+    private final Path nodeDirectory;
     private final GroupMembers members;
     private final BelayDriver driver;
     private final ExecutorService queryExecutor = Executors.newSingleThreadExecutor(Daemons.factory("belay-group-look"));
+    private Map<String, String> endpoints;
+    private Map<String, String> sites;
+    private ExpectedMarkets markets;
     private NodeReportClient nodeClient;
     private CoordinatorAdminClient coordinatorClient;
     private CompletableFuture<CoordinatorAdminClient.CoordinatorQueryResult> pendingQuery;
@@ -61,21 +65,8 @@ public final class ClusterPoller implements AutoCloseable
     public ClusterPoller(final Settings settings)
     {
         final LinkConfig link = LinkSettings.from(settings);
-        for (final String name : settings.between("belay.node.", ".endpoint"))
-        {
-            final String key = "belay.node." + name + ".endpoint";
-            if (!HostAddress.isEndpoint(settings.text(key, null)))
-            {
-                throw settings.wrong(key, settings.text(key, null), "is not host:port");
-            }
-
-            endpoints.put(name, settings.text(key, null));
-            sites.put(name, settings.text("belay.node." + name + ".site", ""));
-        }
-
-        markets = endpoints.isEmpty() ? List.of() :
-            Stream.of(settings.text("belay.markets", "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty())
-            .toList();
+        nodeDirectory = settings.has("belay.dir") ? settings.path("belay.dir") : null;
+        configure(settings);
         if (endpoints.isEmpty() && !settings.has(CoordinatorConfig.MEMBERS))
         {
             throw new ConfigException("no node and no coordinator is configured: specify a node's property file with --config, " +
@@ -94,6 +85,34 @@ public final class ClusterPoller implements AutoCloseable
             close();
             throw ex;
         }
+    }
+
+    private void configure(final Settings settings)
+    {
+        final Map<String, String> configured = new TreeMap<>();
+        for (final String name : settings.between("belay.node.", ".endpoint"))
+        {
+            final String key = "belay.node." + name + ".endpoint";
+            if (!HostAddress.isEndpoint(settings.text(key, null)))
+            {
+                throw settings.wrong(key, settings.text(key, null), "is not host:port");
+            }
+            configured.put(name, settings.text(key, null));
+        }
+
+        endpoints = configured;
+        sites = endpoints.keySet().stream()
+            .collect(Collectors.toMap((name) -> name, (name) -> settings.text("belay.node." + name + ".site", "")));
+        markets = new ExpectedMarkets(endpoints.isEmpty() ? List.of() : ExpectedResources.namesIn(settings, "belay.markets"));
+    }
+
+    /** Replaces the configured nodes and markets. */
+    public void reload(final Settings settings)
+    {
+        final Map<String, String> before = endpoints;
+        configure(settings);
+        nodeClient.endpoints(endpoints);
+        hasPolled &= before.equals(endpoints);
     }
 
     /**
@@ -123,6 +142,8 @@ public final class ClusterPoller implements AutoCloseable
 
         hasPolled = true;
         lastPollNs = System.nanoTime();
+        Optional.ofNullable(nodeDirectory).ifPresent(markets::poll);
+        reports.values().forEach((report) -> report.machine().deletedMarkets().forEach(markets::onDeleted));
 
         return ClusterView.of(
             Instant.now().truncatedTo(ChronoUnit.MILLIS),
@@ -131,7 +152,7 @@ public final class ClusterPoller implements AutoCloseable
                     new NodeView(name, endpoints.get(name), reports.get(name), nodeClient.isOldVersion(name), sites.get(name)))
                 .toList(),
             null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
-            markets);
+            markets.configured());
     }
 
     private CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators()

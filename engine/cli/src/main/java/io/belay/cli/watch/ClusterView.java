@@ -58,7 +58,8 @@ public record ClusterView(
     /**
      * Combines the reports of the nodes and coordinators.
      *
-     * @param marketNames the configured markets; other markets that the nodes report are included too.
+     * @param marketNames the configured markets; other markets that the nodes report are included too, and deleted ones
+     *                    are omitted.
      */
     public static ClusterView of(
         final Instant time,
@@ -70,6 +71,7 @@ public record ClusterView(
         marketNames.forEach((name) -> rows.put(name, new TreeMap<>()));
         nodes.forEach((node) ->
             node.markets().forEach((row) -> rows.computeIfAbsent(row.name(), (name) -> new TreeMap<>()).put(node.name(), row)));
+        nodes.forEach((node) -> node.machine().deletedMarkets().forEach(rows::remove));
         // A machine that fails may also host a coordinator, and the quorum may not survive the loss of another one.
         final long unavailableCount = coordinators.stream().filter((each) -> !each.isParticipating()).count();
         final String effectWithArbiter = !hasLeader(coordinators) ? "stops" :
@@ -78,7 +80,8 @@ public record ClusterView(
         final List<MarketView> markets = rows.entrySet().stream()
             .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes))
             .map(new ServiceHealth(nodes)::apply)
-            .map((market) -> FollowerHealth.apply(market, rows.get(market.name()))).toList();
+            .map((market) -> FollowerHealth.apply(market, rows.get(market.name())))
+            .map((market) -> MarketLifecycle.apply(market, rows.get(market.name()).values())).toList();
         final Map<String, List<MarketFollower>> followers = new TreeMap<>();
         markets.forEach((market) -> followers.put(market.name(), FollowerHealth.followersOf(market, rows.get(market.name()))));
 
@@ -93,6 +96,9 @@ public record ClusterView(
     public ClusterHealth health()
     {
         final List<ClusterHealth> parts = new ArrayList<>(markets.stream().map(MarketView::health).toList());
+        // Only the nodes know the created markets, so without a node, an empty list does not show that none is down.
+        parts.add(!markets.isEmpty() || nodes.isEmpty() || nodes.stream().anyMatch((node) -> node.isUp() || node.isOldVersion()) ?
+            ClusterHealth.WELL : ClusterHealth.DOWN);
         parts.add(coordinators.isEmpty() || hasLeader(coordinators) ? ClusterHealth.WELL : ClusterHealth.DOWN);
         parts.add(nodes.stream().allMatch(NodeView::isUp) && coordinators.stream().allMatch(Coordinator::isParticipating) ?
             ClusterHealth.WELL : ClusterHealth.AT_RISK);
@@ -220,6 +226,7 @@ public record ClusterView(
             }
 
             FollowerJson.writeMarket(market.row(), line);
+            MarketLifecycle.writeTo(market.row(), line);
         }
 
         FollowerJson.writeFollowers(followers.get(market.name()), line);

@@ -1,19 +1,19 @@
 package io.belay.cli.watch;
 
-import java.nio.file.Path;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
-
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
 import io.belay.node.internal.ServiceProbe;
 import io.belay.node.status.ObservedReplica;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Exports the nodes, markets and readers that the cluster is expected to have, so that alerts can detect a missing one. The names
@@ -27,10 +27,7 @@ public final class ExpectedResources
      */
     private static final int MISSES_TO_FORGET = 2;
 
-    private final Collection<String> nodes;
-    private final List<String> markets;
     private final List<String> readers;
-    private final Map<String, Set<String>> servicesByNode = new TreeMap<>();
     /**
      * The readers observed so far, by name. They are remembered here because a restart of the media driver erases its record of
      * them.
@@ -38,6 +35,8 @@ public final class ExpectedResources
     private final Map<String, Observation> observedReaders = new TreeMap<>();
     /** The market of each state machine replica that was observed, by node and then by the replica's name. */
     private final Map<String, Map<String, String>> observedReplicas = new TreeMap<>();
+    private volatile Map<String, Set<String>> servicesByNode;
+    private ExpectedMarkets markets;
 
     private record Observation(String node, long driverStartMs, int misses)
     {
@@ -45,24 +44,32 @@ public final class ExpectedResources
 
     public ExpectedResources(final Settings settings)
     {
-        nodes = settings.between("belay.node.", ".id");
-        markets = nodes.isEmpty() ? List.of() : namesIn(settings, "belay.markets");
         readers = namesIn(settings, NodeConfig.EXPECTED_READERS);
-        nodes.forEach((node) -> servicesByNode.put(node, new TreeSet<>(NodeConfig.servicesOf(settings, node))));
+        reload(settings);
     }
 
-    private static List<String> namesIn(final Settings settings, final String key)
+    /** Replaces the configured nodes, services and markets. */
+    public synchronized void reload(final Settings settings)
+    {
+        servicesByNode = settings.between("belay.node.", ".id").stream()
+            .collect(Collectors.toMap((node) -> node, (node) -> new TreeSet<>(NodeConfig.servicesOf(settings, node))));
+        markets = new ExpectedMarkets(servicesByNode.isEmpty() ? List.of() : namesIn(settings, "belay.markets"));
+    }
+
+    static List<String> namesIn(final Settings settings, final String key)
     {
         return Stream.of(settings.text(key, "").split(",", -1)).map(String::strip).filter((name) -> !name.isEmpty()).toList();
     }
 
-    synchronized void write(final List<NodeStatus> running, final MetricWriter out)
+    synchronized void write(final List<Path> nodeDirectories, final List<NodeStatus> running, final MetricWriter out)
     {
-        final Set<String> allNodes = new TreeSet<>(nodes);
-        final Set<String> allMarkets = new TreeSet<>(markets);
+        nodeDirectories.forEach(markets::poll);
+        final Set<String> allNodes = new TreeSet<>(servicesByNode.keySet());
+        final Set<String> allMarkets = new TreeSet<>(markets.configured());
         for (final NodeStatus node : running)
         {
-            node.markets().forEach((market) -> allMarkets.add(market.name()));
+            node.markets().stream().filter(markets::isExpected).forEach((market) -> allMarkets.add(market.name()));
+            node.markets().stream().filter(NodeStatus.Market::isJustCreated).forEach((row) -> allMarkets.remove(row.name()));
             allNodes.addAll(MonitoredNodes.configuredAt(node).keySet());
             rememberReaders(node);
         }
@@ -70,7 +77,9 @@ public final class ExpectedResources
         final Set<String> allReaders = new TreeSet<>(readers);
         allReaders.addAll(observedReaders.keySet());
         family("node", "a node that the cluster is configured to have", allNodes, out);
-        family("market", "a market that the cluster is configured to have", allMarkets, out);
+        family("market", "a market that is configured or was created, and has not been deleted", allMarkets, out);
+        out.begin("belay_deleted_market", "gauge", "always 1: a market that has been deleted, but is still in belay.markets");
+        markets.deleted().forEach((name) -> out.sample(MetricWriter.labels("market", name), 1));
         family("reader", "a reader that is configured, or was observed on this machine and has not been removed with 'belay " +
             "readers forget'", allReaders, out);
     }

@@ -62,7 +62,7 @@ public final class Metrics
 
     private void add(final Labelled<MonitoredNodes.NodeSample> node)
     {
-        final NodeStatus status = node.source.status();
+        final NodeStatus status = MarketLifecycle.settled(node.source.status());
         nodes.add(new Labelled<>(node.labels, status));
         final long[] counters = NodeTotals.read(node.source.directory());
         if (null != counters)
@@ -101,7 +101,8 @@ public final class Metrics
         final Metrics metrics = new Metrics(nodes, new MetricWriter(isOpenMetrics));
         final List<NodeStatus> running = metrics.nodes.stream().map(Labelled::source).toList();
         metrics.versions();
-        expected.write(running, metrics.out);
+        expected.write(nodes.stream().map(MonitoredNodes.NodeSample::directory).toList(),
+            nodes.stream().filter(Metrics::isUp).map(MonitoredNodes.NodeSample::status).toList(), metrics.out);
         expected.writeServices(nodes.stream().filter(Metrics::isUp).toList(), metrics.out);
         metrics.nodes();
         metrics.tasks();
@@ -240,6 +241,10 @@ public final class Metrics
             NodeStatus.Market::isWell);
         flag("belay_market_short_of_disks", "the market is running degraded, with fewer replicas than configured", owned,
             NodeStatus.Market::isShortOfDisks);
+        flag("belay_market_closed", "the market has been closed, which does not affect belay_market_well", owned,
+            NodeStatus.Market::isClosed);
+        flag("belay_market_conflicting", "the market was closed because it was created twice", owned,
+            NodeStatus.Market::isConflicting);
         for (final MarketField field : MarketField.values())
         {
             // A spare exports no series for the market, so this metric would always be 0.

@@ -1,5 +1,11 @@
 package io.belay.cli.watch;
 
+import io.belay.fanout.NodeDirectories;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeStatus;
+import io.belay.node.status.NodeMarkFile;
+import io.belay.node.status.PublishedMarkets;
+
 import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,11 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import io.belay.fanout.NodeDirectories;
-import io.belay.node.ConfigException;
-import io.belay.node.NodeStatus;
-import io.belay.node.status.NodeMarkFile;
 
 /**
  * The nodes on this machine: either those given explicitly, or all that are discovered. A discovered node stays in the set while
@@ -121,8 +122,7 @@ public final class MonitoredNodes
     /** Returns the id of each node in a running node's configuration, by name. */
     static Map<String, Integer> configuredAt(final NodeStatus node)
     {
-        // All markets share one table of names, in which coordinators have negative ids.
-        return node.markets().stream().limit(1).flatMap((market) -> market.nodes().entrySet().stream())
+        return PublishedMarkets.namesAt(node).entrySet().stream()
             .filter((named) -> named.getKey() > 0).collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
     }
 

@@ -1,12 +1,5 @@
 package io.belay.cli.watch;
 
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.server.StatusRequest;
 import io.belay.node.runtime.NodeReport;
@@ -22,6 +15,14 @@ import io.belay.transport.OutboundStream;
 import io.belay.transport.RetryTimer;
 import io.belay.transport.SourceListener;
 import org.agrona.CloseHelper;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Requests status reports from nodes. Not thread-safe.
@@ -74,7 +75,20 @@ public final class NodeReportClient implements AutoCloseable
     {
         streams = AeronStreams.connect(aeronDirectory, "belay-node-look", Connector.TIMEOUT_NS,
             Loggers.debugHandler(NodeReportClient.class));
-        endpoints.forEach((name, endpoint) -> nodeRequests.put(name, new NodeRequest(endpoint)));
+        endpoints(endpoints);
+    }
+
+    /** Replaces the nodes to query, and closes the streams to those that have moved or are gone. */
+    void endpoints(final Map<String, String> endpoints)
+    {
+        for (final String name : List.copyOf(nodeRequests.keySet()))
+        {
+            if (!nodeRequests.get(name).endpoint.equals(endpoints.get(name)))
+            {
+                CloseHelper.close(nodeRequests.remove(name).stream);
+            }
+        }
+        endpoints.forEach((name, endpoint) -> nodeRequests.putIfAbsent(name, new NodeRequest(endpoint)));
     }
 
     /**

@@ -77,10 +77,14 @@ public record ReaderView(NodeStatus.Reader reader, String node, boolean isLagKno
         {
             final MarketTable.Contents table = MarketTable.read(aeronDirectory, nodeId, instance);
             names.putAll(table.names());
+            if (table.exists())
+            {
+                committedByNode.putIfAbsent((long)nodeId, new HashMap<>());
+            }
             for (final NodeStatus.Market market : table.markets())
             {
                 marketNames.put(market.id(), market.name());
-                committedByNode.computeIfAbsent((long)nodeId, (id) -> new HashMap<>()).put(market.id(), market.committedTxid());
+                committedByNode.get((long)nodeId).put(market.id(), market.committedTxid());
             }
 
             new ReaderRetentionFile(aeronDirectory, nodeId, instance).read()
@@ -95,7 +99,7 @@ public record ReaderView(NodeStatus.Reader reader, String node, boolean isLagKno
                 ReaderStatuses.reader(observed, committed, retainedBytes.getOrDefault(observed.name(), 0L)),
                 observed.isUnreadable() ? "(unknown)" :
                     observed.nodeId() < 0 ? "(a copy)" : names.getOrDefault((int)observed.nodeId(), "id-" + observed.nodeId()),
-                !committed.isEmpty(),
+                committedByNode.containsKey(observed.nodeId()),
                 observed.markets().stream()
                     .map((market) ->
                     new MarketPosition(marketNames.getOrDefault(market.id(), "id-" + Long.toUnsignedString(market.id())),

@@ -1,12 +1,13 @@
 package io.belay.cli.watch;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-
 import io.belay.node.MarketField;
 import io.belay.node.MayGoAlone;
 import io.belay.node.NodeStatus;
+import io.belay.node.status.PublishedMarkets;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides whether a node is ready, which means that its peer can safely be stopped: the node is running and has every
@@ -59,8 +60,7 @@ public final class Readiness
             return Optional.of("cannot write its journal");
         }
 
-        // Every node has at least one market, so an empty list means that the market table could not be read.
-        return status.markets().isEmpty() ? Optional.of("reports no markets") : Optional.empty();
+        return PublishedMarkets.isTableMissing(status) ? Optional.of("reports no markets") : Optional.empty();
     }
 
     private static List<String> marketProblems(final NodeStatus status)

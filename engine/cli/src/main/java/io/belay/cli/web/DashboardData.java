@@ -3,6 +3,7 @@ package io.belay.cli.web;
 import io.belay.cli.status.StatusJson;
 import io.belay.cli.watch.ClusterPoller;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredSettings;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.files.FilesDirectory;
 import io.belay.node.Settings;
@@ -10,6 +11,7 @@ import io.belay.node.config.FilesKeys;
 import io.belay.node.history.Event;
 import io.belay.node.history.EventFile;
 import io.belay.node.status.ObservedReplica;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.text.JsonLine;
 import org.agrona.CloseHelper;
 
@@ -34,6 +36,7 @@ final class DashboardData implements AutoCloseable
     private final Settings settings;
     private final MonitoredNodes nodes;
     private final MonitoredStores stores;
+    private final MonitoredSettings reloads;
     /** Null if the configuration defines no nodes. In that case only this machine's nodes are shown. */
     private final ClusterPoller cluster;
     private String json;
@@ -45,6 +48,7 @@ final class DashboardData implements AutoCloseable
         this.settings = settings;
         this.nodes = nodes;
         this.stores = stores;
+        reloads = new MonitoredSettings(settings, nodes.directories(), Loggers.of(DashboardData.class));
         cluster = settings.between("belay.node.", ".endpoint").isEmpty() ? null : new ClusterPoller(settings);
     }
 
@@ -52,6 +56,10 @@ final class DashboardData implements AutoCloseable
     {
         if (null == json || System.nanoTime() - refreshedNs >= CACHE_TTL_NS)
         {
+            if (null != cluster)
+            {
+                reloads.poll(cluster::reload);
+            }
             final String view = null == cluster ? "null" : cluster.poll().json();
             final List<String> statuses = new ArrayList<>();
             final List<String> files = new ArrayList<>();

@@ -1,14 +1,5 @@
 package io.belay.cli.web;
 
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-
 import io.belay.cli.common.MachineOptions;
 import io.belay.cli.common.SavedDefaults;
 import io.belay.cli.common.ServiceLock;
@@ -18,6 +9,7 @@ import io.belay.cli.watch.CoordinatorMetrics;
 import io.belay.cli.watch.ExpectedResources;
 import io.belay.cli.watch.Metrics;
 import io.belay.cli.watch.MonitoredNodes;
+import io.belay.cli.watch.MonitoredSettings;
 import io.belay.cli.watch.MonitoredStores;
 import io.belay.cli.watch.Readiness;
 import io.belay.cli.watch.RedisMetrics;
@@ -32,6 +24,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import static java.lang.System.Logger.Level.INFO;
 
@@ -93,6 +94,7 @@ public final class MetricsCommand implements Callable<Integer>
     {
         final MonitoredNodes nodes = options.nodes(settings);
         final ExpectedResources expected = new ExpectedResources(settings);
+        final MonitoredSettings reloads = new MonitoredSettings(settings, nodes.directories(), ProcessLog.of(spec));
         final CoordinatorMetrics coordinators = new CoordinatorMetrics(coordinatorDirectories, settings);
         // A machine that only runs a coordinator shares the nodes' configuration file, but not their services.
         final boolean isGatewayExpected =
@@ -101,6 +103,7 @@ public final class MetricsCommand implements Callable<Integer>
             new RedisMetrics(options.driverDirectory(settings), isGatewayExpected ? RedisKeys.listen(settings) : null);
         final Function<Boolean, String> scrape = (isOpenMetrics) ->
         {
+            reloads.poll(expected::reload);
             final List<MonitoredNodes.NodeSample> sample = nodes.sample();
 
             return Metrics.of(sample, expected, coordinators, stores.sample(sample), redis, isOpenMetrics);

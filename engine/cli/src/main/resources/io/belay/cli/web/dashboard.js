@@ -71,11 +71,12 @@ function clusterOf(statuses) {
       const isHealthy = ['LIVE', 'FOLLOWING', 'PASSING'].includes(market.state) || market.role === '-';
       markets.set(market.market, {
         ...market,
+        state: market.conflicting ? 'CONFLICT' : market.closed && isHealthy ? 'CLOSED' : market.state,
         backup: combinedBackup(statuses, market.market),
         owner: market.role === 'owner' ? node.node : null,
         standby: market.role === 'standby' ? node.node : null,
         // A follower's own problem does not show that the market is down.
-        verdict: !node.alive || (!isHealthy && market.role !== 'follower') ? 'down' :
+        verdict: !node.alive || (!isHealthy && market.role !== 'follower') ? 'down' : market.conflicting ? 'at-risk' :
           (market.role === 'owner' && market.w === 1) || market.followers?.some((each) => each.problem) ? 'at-risk' : 'well',
       });
     }

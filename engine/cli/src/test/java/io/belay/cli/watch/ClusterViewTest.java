@@ -1,23 +1,26 @@
 package io.belay.cli.watch;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.node.MarketField;
+import io.belay.node.MarketTable;
+import io.belay.node.NodeBackups;
+import io.belay.node.NodeCounters.NodeField;
+import io.belay.node.NodeStatus;
+import io.belay.node.internal.MachineReport;
+import io.belay.node.runtime.NodeReport;
+import io.belay.replication.log.OwnerState;
+import io.belay.sbe.wal.Alone;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
-import io.belay.node.MarketField;
-import io.belay.node.NodeBackups;
-import io.belay.node.NodeCounters.NodeField;
-import io.belay.node.NodeStatus;
-import io.belay.node.runtime.NodeReport;
-import io.belay.replication.log.OwnerState;
-import io.belay.sbe.wal.Alone;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClusterViewTest
 {
@@ -176,5 +179,52 @@ class ClusterViewTest
             final NodeReport report = NodeReport.decode(bytes.byteArray(), bytes.capacity());
             assertTrue(null == report || report.markets().size() < 10, "seed " + seed);
         }
+    }
+
+    private static NodeStatus.Market listed(final NodeStatus.Market row, final long flags)
+    {
+        final Map<MarketField, Long> values = new EnumMap<>(row.values());
+        values.put(MarketField.LIST_STATE, flags);
+
+        return new NodeStatus.Market(row.name(), row.id(), values, NAMES);
+    }
+
+    @Test
+    void shouldReportAConflictButNotAClosedMarketAsAProblem()
+    {
+        final NodeStatus.Market closed = listed(live(2, Alone.OWNER), MarketTable.CLOSED);
+        final NodeStatus.Market standby = row(false, FOLLOWING, 2, Alone.OWNER, 0);
+        final ClusterView conflict = view(closed, listed(standby, MarketTable.CLOSED | MarketTable.CONFLICTING), List.of());
+
+        assertEquals("AT_RISK CONFLICT stops if alpha", summary(conflict));
+        assertEquals(List.of("M: " + MarketLifecycle.CONFLICT_ADVICE), conflict.reasons());
+        assertEquals("WELL CLOSED stops if alpha", summary(view(closed, standby, List.of())));
+    }
+
+    @Test
+    void shouldExcuseOnlyAMarketThatIsNewAtAllNodesAndHasNotFailed()
+    {
+        final NodeStatus.Market opening = row(true, OwnerState.ESTABLISHING.code(), 2, Alone.OWNER, 0);
+        final NodeStatus.Market failed = row(true, OwnerState.REPAIRING.code(), 2, Alone.OWNER, 0);
+        final NodeStatus.Market waiting = listed(row(false, 0, 2, Alone.OWNER, 0), MarketTable.JUST_CREATED);
+
+        assertEquals("DOWN OPENING ", summary(view(opening, waiting, List.of())));
+        assertEquals("DOWN REPAIRING ", summary(view(listed(failed, MarketTable.JUST_CREATED), waiting, List.of())));
+        assertEquals("WELL CREATING ", summary(view(listed(opening, MarketTable.JUST_CREATED), waiting, List.of())));
+    }
+
+    @Test
+    void shouldForgetAMarketThatOneNodeHasDeleted()
+    {
+        final NodeView alpha = new NodeView("alpha", "h:1", new NodeReport(0, 0, Map.of(NodeField.STARTED, 1L), List.of(),
+            NodeBackups.NONE, "{}", List.of(),
+            MachineReport.parse(new MachineReport(Map.of(), false, Map.of(), Set.of("M")).format())));
+        final ClusterView view = ClusterView.of(
+            Instant.EPOCH, List.of(alpha, node("beta", row(false, 0, 2, Alone.OWNER, 0), 0)), List.of(), List.of("M"));
+
+        assertEquals(List.of(), view.markets());
+        assertEquals(ClusterHealth.WELL, view.health());
+        assertEquals(ClusterHealth.DOWN,
+            ClusterView.of(Instant.EPOCH, List.of(node("alpha", null, 0)), List.of(), List.of()).health());
     }
 }

@@ -1,20 +1,11 @@
 package io.belay.node.runtime;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.zip.CRC32C;
-
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.driver.DriverConfig;
 import io.belay.journal.JournalConfig;
 import io.belay.node.ConfigException;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.MarketSettings;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.Durations;
@@ -22,6 +13,17 @@ import io.belay.node.config.Endpoint;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.status.LinkStatus;
 import io.belay.replication.MarketDefinition;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * The configuration with which a node would start, for commands that inspect a configuration without starting anything.
@@ -86,12 +88,11 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     /** Returns a digest of each group of settings that must be the same on all machines. Nodes of any version compare them. */
     public static Map<String, String> settingDigests(final NodeConfig config)
     {
-        return Map.of(
+        final Map<String, String> digests = new TreeMap<>(Map.of(
             "belay.node.*", digest(config.nodes().values().stream()
                 .map((node) -> node.name() + ' ' + node.id() + ' ' + node.endpoint())),
             "belay.markets", digest(config.markets().stream().map(MarketDefinition::name)),
-            "belay.market.*", digest(config.markets().stream().map((market) -> market.name() + ' ' + market.ownerNodeId() + ' ' +
-                market.standbyNodeId() + ' ' + market.degrades() + ' ' + (0 != market.failoverAfterNs()))),
+            "belay.market.*", digest(config.markets().stream().map(ConfiguredNode::placementOf)),
             "belay.market.followers", digest(config.markets().stream().filter(MarketDefinition::hasFollowers)
                 .map((market) -> market.name() + ' ' + market.memberNodeIds().stream().sorted().toList())),
             "belay.market.w.min", digest(config.markets().stream().filter((market) -> market.wMin() > 1)
@@ -100,7 +101,20 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
                 .map((node) -> node.name() + ' ' + node.site())),
             "belay.kv.*.markets", digest(config.leaseReads().keySet().stream()),
             "belay.frame.length.max", Integer.toString(config.frameLengthMax()),
-            CoordinatorConfig.MEMBERS, digest(Stream.ofNullable(config.group()).map(GroupMembers::endpoints)));
+            CoordinatorConfig.MEMBERS, digest(Stream.ofNullable(config.group()).map(GroupMembers::endpoints))));
+        final MarketSettings markets = config.marketSettings();
+        digests.put(MarketSettings.DYNAMIC_KEY, digest(markets.dynamicPatterns().stream()));
+        digests.put(MarketSettings.MAX_KEY, Integer.toString(markets.marketsMax()));
+        digests.put("belay.market.PREFIX*", digest(markets.dynamicDefinitions().stream().map((market) -> placementOf(market) +
+            market.memberNodeIds().stream().sorted().toList() + market.wMin() + markets.isPlainStream(market.name()))));
+
+        return digests;
+    }
+
+    private static String placementOf(final MarketDefinition market)
+    {
+        return market.name() + ' ' + market.ownerNodeId() + ' ' + market.standbyNodeId() + ' ' + market.degrades() + ' ' +
+            (0 != market.failoverAfterNs());
     }
 
     private static String digest(final Stream<String> lines)
@@ -168,8 +182,8 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
     public List<String> warnings()
     {
         final List<String> messages = new ArrayList<>(settings.warnings());
-        config.markets().stream().filter((market) -> 1 == market.w()).map(ConfiguredNode::singleReplicaWarning)
-            .forEach(messages::add);
+        Stream.concat(config.markets().stream(), config.marketSettings().dynamicDefinitions().stream())
+            .filter((market) -> 1 == market.w()).map(ConfiguredNode::singleReplicaWarning).distinct().forEach(messages::add);
         if (needsEncryption() && null == config.link().secretFile())
         {
             messages.add(LinkMonitor.unencryptedLinksWarning(false));

@@ -1,14 +1,15 @@
 package io.belay.node.status;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.belay.node.MarketTable;
 import io.belay.node.NodeCounterValues;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeStatus;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reads the market status that a running node publishes, for callers that know its media driver but not its node directory.
@@ -53,6 +54,18 @@ public final class PublishedMarkets
         return last.markets();
     }
 
+    /** Returns the names of a running node's peers and coordinators, and its own, by id. Coordinators have negative ids. */
+    public static Map<Integer, String> namesAt(final NodeStatus node)
+    {
+        return node.markets().isEmpty() ? read(node.aeronDirectory(), node.nodeName()).names() : node.markets().get(0).nodes();
+    }
+
+    /** Returns whether a node that has started lists no markets because its table is missing, rather than empty. */
+    public static boolean isTableMissing(final NodeStatus node)
+    {
+        return node.alive() && !node.starting() && node.markets().isEmpty() && namesAt(node).isEmpty();
+    }
+
     /** Returns whether the node has entries of a market that it does not own, and is about to become the market's standby. */
     public static boolean isChangingRole(final NodeStatus.Market market)
     {
@@ -80,6 +93,6 @@ public final class PublishedMarkets
         });
 
         // If the counters of several runs exist, only the latest run has a table.
-        return tables.stream().filter((table) -> !table.markets().isEmpty()).findFirst().orElse(MarketTable.Contents.EMPTY);
+        return tables.stream().filter(MarketTable.Contents::exists).findFirst().orElse(MarketTable.Contents.EMPTY);
     }
 }
