@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -254,7 +255,7 @@ final class LocalFrames implements FrameSource
 
     private ReadPosition addLater(final String market)
     {
-        final ReadPosition start = context.positions.getOrDefault(market, MarketChanges.START);
+        final ReadPosition start = Objects.requireNonNullElse(context.positions.get(market), MarketChanges.START);
         frames.add(market, start);
         later.add(market);
         context.changes.onAdded(market, start);
