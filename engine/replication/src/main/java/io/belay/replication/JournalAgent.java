@@ -1,10 +1,5 @@
 package io.belay.replication;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.replication.internal.follower.FollowerClient;
@@ -22,6 +17,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The replica side of a node: polls the entries that owners send, stores them, fsyncs once per poll, and acknowledges them. The
@@ -43,6 +45,8 @@ public final class JournalAgent implements Agent
     private final ErrorHandler errorHandler;
     private final SharedMarketStates sharedStates;
     private final FrameSink sink;
+    private final Map<Integer, Inbound> localWals = new HashMap<>();
+    private int openedCount;
     private boolean isSyncDue;
     private long fenceChangeCount;
     /** Null unless a market has followers. */
@@ -111,6 +115,11 @@ public final class JournalAgent implements Agent
         return new ReplicaView(core.add(market.marketId(), market.name(), market.ownerNodeId()));
     }
 
+    void removeMarket(final long marketId)
+    {
+        core.remove(marketId);
+    }
+
     /** See {@link ReplicaCore#keepLeasePromises}. Once the agent has started, only its thread may call this. */
     void keepLeasePromises(final long marketId, final NanoClock clock, final boolean isGranting, final long replicaTimeoutNs)
     {
@@ -148,12 +157,29 @@ public final class JournalAgent implements Agent
     /** See {@link ReplicaCore#enableFollowing}. */
     void follow(final long marketId, final FollowerTiming timing, final BooleanSupplier hasRoom, final long firstSubscription)
     {
-        followerClient.addMarket(marketId, core.enableFollowing(marketId, timing, hasRoom, firstSubscription));
+        if (!followerClient.hasMarket(marketId))
+        {
+            followerClient.addMarket(marketId, core.enableFollowing(marketId, timing, hasRoom, firstSubscription));
+        }
+    }
+
+    void stopFollowing(final long marketId)
+    {
+        if (followerClient.hasMarket(marketId))
+        {
+            followerClient.removeMarket(marketId);
+            core.disableFollowing(marketId);
+        }
     }
 
     void announceForcedEpochs()
     {
         acks.announceForcedEpochs();
+    }
+
+    void announceMarketList()
+    {
+        acks.announceMarketList();
     }
 
     void announceClockReports()
@@ -178,9 +204,31 @@ public final class JournalAgent implements Agent
      */
     public void addInbound(final Function<SourceListener, InboundStream> opener)
     {
-        final Inbound inbound = new Inbound(inbounds.size());
+        inbounds.add(open(opener));
+    }
+
+    private Inbound open(final Function<SourceListener, InboundStream> opener)
+    {
+        final Inbound inbound = new Inbound(openedCount++);
         inbound.stream = opener.apply(inbound);
-        inbounds.add(inbound);
+
+        return inbound;
+    }
+
+    /** Opens the local end of a WAL stream on the control thread. Returns the task with which this agent begins to poll it. */
+    Runnable openLocalWal(final int standbyNodeId, final Function<SourceListener, InboundStream> opener)
+    {
+        final Inbound inbound = open(opener);
+
+        return () ->
+        {
+            final Inbound previous = localWals.put(standbyNodeId, inbound);
+            if (inbounds.remove(previous))
+            {
+                CloseHelper.close(errorHandler, previous.stream);
+            }
+            inbounds.add(inbound);
+        };
     }
 
     /**

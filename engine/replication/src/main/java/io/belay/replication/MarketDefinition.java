@@ -135,6 +135,18 @@ public record MarketDefinition(
     }
 
     /**
+     * Returns this definition with other members.
+     *
+     * @param nodeIds the new {@link #memberNodeIds}.
+     * @return a definition that differs in nothing else.
+     */
+    public MarketDefinition withMembers(final List<Integer> nodeIds)
+    {
+        return new MarketDefinition(
+            name, marketId, ownerNodeId, standbyNodeId, w, degradeAfterNs, failoverAfterNs, replaceAfterNs, nodeIds, wMin);
+    }
+
+    /**
      * Returns whether a journal records the same placement as this definition.
      *
      * @param chain the market's epoch chain in the journal.

@@ -231,6 +231,17 @@ public final class OwnerAgent implements Agent
         return new OwnerView(market, links);
     }
 
+    void removeMarket(final long marketId)
+    {
+        markets.remove(marketId);
+        clients.remove(marketId);
+    }
+
+    OwnerMarkets markets()
+    {
+        return markets;
+    }
+
     /** Enables the read lease of a market that has been added. Once the agent has started, only its thread may. */
     void enableReadLease(final long marketId, final ReadLease published, final EpochClock wallClock)
     {
@@ -309,7 +320,7 @@ public final class OwnerAgent implements Agent
     /** Returns whether another node responds to this node's heartbeats. Thread-safe. */
     public boolean isReachable(final int nodeId)
     {
-        return links.to(nodeId).isAlive();
+        return null != links.to(nodeId) && links.to(nodeId).isAlive();
     }
 
     /** Sets a known fault of the path to another node, which then explains the loss of that node; null clears it. Thread-safe. */

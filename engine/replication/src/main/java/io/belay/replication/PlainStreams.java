@@ -72,6 +72,11 @@ final class PlainStreams
         guard.retainAllUntilUpdate();
     }
 
+    void remove(final long marketId)
+    {
+        streams.removeIf((stream) -> marketId == stream.marketId);
+    }
+
     void addOutputMarket(final long marketId, final SharedMarketStates.SharedState sharedState)
     {
         if (streams.stream().noneMatch((stream) -> marketId == stream.marketId))

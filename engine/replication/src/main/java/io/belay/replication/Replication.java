@@ -1,33 +1,39 @@
 package io.belay.replication;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-
 import io.belay.clock.HybridLogicalClock;
 import io.belay.journal.Journal;
+import io.belay.journal.MarketHistory;
 import io.belay.journal.ReadLease;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.Watermarks;
 import io.belay.journal.internal.PendingRepair;
+import io.belay.journal.internal.markets.MarketList;
 import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.fencing.DurableFences;
-import io.belay.replication.internal.follower.FollowerClient;
-import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.internal.follower.FollowerStreams;
-import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
+import io.belay.replication.internal.markets.MarketCommands;
+import io.belay.replication.internal.markets.MarketHost;
 import io.belay.replication.internal.repair.RepairAgent;
+import io.belay.replication.internal.tasks.AgentTasks;
 import io.belay.replication.log.Arbiter;
 import io.belay.replication.log.ClearableErrorHandler;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.transport.OutboundStream;
+import org.agrona.collections.MutableReference;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Creates the owner, journal and snapshot agents of one node, and connects them to the node's streams. The agents share only the
@@ -35,7 +41,7 @@ import org.agrona.concurrent.NanoClock;
  * agent appends. Each agent may therefore run on its own thread.
  * <p>
  * All setup must be done before the agents run, in this order: {@link #enableSnapshots}, {@link #connect}, {@link #addMarket},
- * {@link #open}.
+ * {@link #open}. Afterwards, a control thread may start and remove markets and nodes, if the caller polls the {@link #tasks}.
  */
 public final class Replication
 {
@@ -49,7 +55,11 @@ public final class Replication
     private final JournalAgent journalAgent;
     private final OwnerAgent ownerAgent;
     private final List<MarketDefinition> markets = new ArrayList<>();
+    private final AgentTasks tasks = new AgentTasks();
+    private final PeerStreams peers = new PeerStreams();
     private SnapshotAgent snapshotAgent;
+    private FollowerStreams followerStreams;
+    private Following following;
 
     /**
      * The views of one market. Each must be used on its agent's thread.
@@ -161,7 +171,7 @@ public final class Replication
         namesById.forEach((nodeId, name) ->
         {
             ownerAgent.addNode(nodeId, name);
-            journalAgent.addAckStream(nodeId, streams.acks(nodeId));
+            connectAcks(nodeId);
         });
         link(MarketDefinition.NOBODY, "");
         ownerAgent.addPeerStream(streams.peers());
@@ -169,21 +179,92 @@ public final class Replication
         {
             if (nodeId != config.nodeId())
             {
-                link(nodeId, name);
-                ownerAgent.addPeer(nodeId, streams.peer(nodeId));
-                if (null != snapshotAgent)
-                {
-                    snapshotAgent.addPeer(nodeId, streams.snapshots(nodeId));
-                }
+                connectPeer(nodeId, name);
             }
         });
     }
 
     private void link(final int nodeId, final String name)
     {
+        peers.open(nodeId, this::openWal, tasks.owner(), (stream) -> ownerAgent.addLink(nodeId, name, stream));
+    }
+
+    private OutboundStream openWal(final int nodeId)
+    {
         final OutboundStream wal = streams.wal(nodeId);
-        journalAgent.addInbound((listener) -> streams.localWal(nodeId, listener));
-        ownerAgent.addLink(nodeId, name, wal);
+        tasks.journal().execute(journalAgent.openLocalWal(nodeId, (listener) -> streams.localWal(nodeId, listener)));
+
+        return wal;
+    }
+
+    private void connectAcks(final int nodeId)
+    {
+        peers.open(nodeId, streams::acks, tasks.journal(), (stream) -> journalAgent.addAckStream(nodeId, stream));
+    }
+
+    private void connectPeer(final int nodeId, final String name)
+    {
+        link(nodeId, name);
+        peers.open(nodeId, streams::peer, tasks.owner(), (stream) -> ownerAgent.addPeer(nodeId, stream));
+        if (null != snapshotAgent)
+        {
+            peers.open(nodeId, streams::snapshots, tasks.snapshots(), (stream) -> snapshotAgent.addPeer(nodeId, stream));
+        }
+    }
+
+    /** Connects the repair agent to another node, with a stream that is moved and closed with the others. */
+    public void connectRepair(final RepairAgent agent, final int nodeId, final IntFunction<OutboundStream> opener)
+    {
+        peers.open(nodeId, opener, tasks.repair(), (stream) -> agent.addPeer(nodeId, stream));
+    }
+
+    /**
+     * Connects the running node to one that is new, or has a new address. Call this on the control thread.
+     *
+     * @return whether this is the first connection to that node.
+     */
+    public boolean connectNode(final int nodeId, final String name, final String site)
+    {
+        final boolean isFirst = !peers.has(nodeId);
+        if (isFirst)
+        {
+            connectAcks(nodeId);
+            connectPeer(nodeId, name);
+        }
+        else
+        {
+            peers.reopen(nodeId);
+        }
+        tasks.afterEarlierChanges(() -> ownerAgent.markets().onNodeConnected(nodeId, name, site));
+
+        return isFirst;
+    }
+
+    /** Disconnects from a node that is no market's replica or follower. Call this on the control thread. */
+    public void removeNode(final int nodeId)
+    {
+        peers.close(nodeId);
+        tasks.afterEarlierChanges(() -> ownerAgent.markets().onNodeRemoved(nodeId));
+    }
+
+    /** Finds the name of a market of which a node is the owner or the standby, as far as this node can tell. Thread-safe. */
+    public CompletableFuture<Optional<String>> findMarketOf(final int nodeId)
+    {
+        return CompletableFuture.supplyAsync(() -> ownerAgent.markets().findMarketOf(nodeId), tasks.owner());
+    }
+
+    /** Returns the queues through which a running node changes. The thread of each agent must poll its queue. */
+    public AgentTasks tasks()
+    {
+        return tasks;
+    }
+
+    /** Makes this node merge its market list with the others. Call this after {@link #connect}, and before markets are added. */
+    public MarketCommands enableMarketList(final MarketList list, final MarketHost host)
+    {
+        journalAgent.announceMarketList();
+
+        return ownerAgent.markets().enableMarketList(journal.journalId(), list, host, tasks);
     }
 
     /**
@@ -228,49 +309,106 @@ public final class Replication
      * Lets this node follow, and feed the followers of, the markets that have followers. Must be called after all markets have
      * been added.
      *
-     * @param followerStreams the factory for the streams, which are opened only to other members of those markets.
+     * @param factory the factory for the streams, which are opened only to other members of those markets.
      * @return the agent that feeds followers, which the caller runs; or null if no market has followers.
      */
-    public FollowerFeedAgent enableFollowers(final FollowerStreams followerStreams)
+    public FollowerFeedAgent enableFollowers(final FollowerStreams factory)
     {
-        final List<MarketDefinition> followed = markets.stream().filter(MarketDefinition::hasFollowers).toList();
-        if (followed.isEmpty())
-        {
-            return null;
-        }
+        followerStreams = factory;
+        markets.forEach((market) -> setFollowers(market.marketId(), market.memberNodeIds()));
 
-        final long rotationNs = ReplicaView.rotationNs(markets.size(), config.heartbeatIntervalNs());
-        final FollowerTiming timing = new FollowerTiming(
-            config.heartbeatIntervalNs(), 2 * config.replicaTimeoutNs() + rotationNs, config.retryIntervalNs());
-        final FollowerClient client =
-            new FollowerClient(config.nodeId(), timing, followerStreams.entriesFromOthers(), nanoClock, errorHandler);
-        journalAgent.enableFollowing(client);
-        final FollowerFeedAgent feed =
-            new FollowerFeedAgent(config.nodeId(), journal, timing, followerStreams.statusFromOthers(), nanoClock, errorHandler);
-        followed.stream().flatMap(this::otherMembers).distinct().forEach((nodeId) ->
-        {
-            client.addPeer(followerStreams.statusTo(nodeId));
-            feed.addPeer(nodeId, followerStreams.entriesTo(nodeId));
-        });
-
-        for (final MarketDefinition market : followed)
-        {
-            final SharedMarketStates.SharedState state = sharedStates.get(market.marketId());
-            state.followerReports(otherMembers(market).map((nodeId) -> new FollowerReport(nodeId, timing, nanoClock.nanoTime()))
-                .toArray(FollowerReport[]::new));
-            Stream.of(state.followerReports()).forEach((report) -> feed.addMarket(market.marketId(), state, report));
-            if (market.memberNodeIds().contains(config.nodeId()))
-            {
-                journalAgent.follow(market.marketId(), timing, journal::hasRoom, instance);
-            }
-        }
-
-        return feed;
+        return followerFeed();
     }
 
-    private Stream<Integer> otherMembers(final MarketDefinition market)
+    /** Returns the agent that feeds followers, or null until a market has some. Call this on the control thread. */
+    public FollowerFeedAgent followerFeed()
     {
-        return market.memberNodeIds().stream().filter((nodeId) -> nodeId != config.nodeId());
+        return null == following ? null : following.feed();
+    }
+
+    private void setFollowers(final long marketId, final List<Integer> memberNodeIds)
+    {
+        if (null == following && !memberNodeIds.isEmpty())
+        {
+            following = new Following(config, instance,
+                new Following.Parts(journal, journalAgent, sharedStates, tasks, peers, nanoClock, errorHandler), followerStreams);
+        }
+
+        if (null != following)
+        {
+            following.setMembers(marketId, memberNodeIds);
+        }
+    }
+
+    /**
+     * Adds a market to each agent in turn, during setup or on the control thread. {@link #enableFollowers} must come first.
+     *
+     * @param configured  the market with its first placement. A placement in the journal takes precedence.
+     * @param onJournal   called on the journal agent's thread, before that agent handles a message of the market.
+     * @param onSnapshots called on the snapshot agent's thread, just before that agent adds the market.
+     * @param onOwner     called on the owner agent's thread, before the market's first step, with the effective placement.
+     */
+    public void startMarket(
+        final MarketDefinition configured,
+        final Runnable onJournal,
+        final Runnable onSnapshots,
+        final BiConsumer<MarketDefinition, Views> onOwner)
+    {
+        final MutableReference<Runnable> addToOwner = new MutableReference<>();
+        tasks.inOrder(() ->
+        {
+            final MarketHistory history = journal.markets().getOrCreate(configured.marketId()).copy();
+            final MarketDefinition market = configured.keptAs(history);
+            final ReplicaView replica = journalAgent.addMarket(market);
+            onJournal.run();
+            addToOwner.set(() -> onOwner.accept(market, new Views(ownerAgent.addMarket(market, history), replica)));
+        }, () ->
+        {
+            onSnapshots.run();
+            if (null != snapshotAgent)
+            {
+                snapshotAgent.addMarket(configured);
+            }
+        }, () -> addToOwner.get().run());
+        setFollowers(configured.marketId(), configured.memberNodeIds());
+    }
+
+    /** Changes the {@linkplain MarketDefinition#memberNodeIds members} of a running market. Call this on the control thread. */
+    public void setMembers(final long marketId, final List<Integer> memberNodeIds)
+    {
+        setFollowers(marketId, memberNodeIds);
+        tasks.afterEarlierChanges(() -> ownerAgent.markets().setMembers(marketId, memberNodeIds));
+    }
+
+    /**
+     * Removes a deleted market from each agent in turn, with its snapshots. Call this on the control thread. Each callback runs
+     * on its agent's thread, once that agent has dropped the market.
+     */
+    public void removeMarket(final long marketId, final Runnable onOwner, final Runnable onSnapshots, final Runnable onJournal)
+    {
+        setFollowers(marketId, List.of());
+        final Runnable removeFromJournal = () ->
+        {
+            journalAgent.removeMarket(marketId);
+            journal.forgetMarket(marketId);
+            sharedStates.remove(marketId);
+            onJournal.run();
+        };
+        final Runnable removeFromSnapshots = () ->
+        {
+            if (null != snapshotAgent)
+            {
+                snapshotAgent.removeMarket(marketId);
+            }
+            onSnapshots.run();
+            tasks.journal().execute(removeFromJournal);
+        };
+        tasks.afterEarlierChanges(() ->
+        {
+            ownerAgent.removeMarket(marketId);
+            onOwner.run();
+            tasks.snapshots().execute(removeFromSnapshots);
+        });
     }
 
     /**
@@ -338,6 +476,7 @@ public final class Replication
 
         ownerAgent.appendStream(streams::appends);
         ownerAgent.remoteAppendStream(streams::remoteAppends, streams::remoteOutcomes);
+        tasks.completeSetup();
     }
 
     /**

@@ -1,14 +1,9 @@
 package io.belay.replication;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.Journal;
 import io.belay.journal.PlaceholderSnapshot;
+import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotStore;
 import io.belay.journal.StoredSnapshot;
 import io.belay.replication.log.SharedMarketStates;
@@ -37,6 +32,12 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Stores the snapshots that clients upload, serves them to other nodes, and downloads theirs. The agent also triggers the renewal
@@ -130,6 +131,25 @@ public final class SnapshotAgent implements Agent
         if (null != store.newest(market.marketId(), FIRST_TXID) || hasLostSnapshot(market.marketId()))
         {
             publishNewest(market.marketId());
+        }
+    }
+
+    void removeMarket(final long marketId)
+    {
+        intake.onMarketDeleted(marketId);
+        owned.remove(marketId);
+        served.remove(marketId);
+        replicator.remove(marketId);
+        divergedSnapshots.remove(marketId);
+        plainStreams.remove(marketId);
+        retentionGuard.remove(marketId);
+        try
+        {
+            store.removeMarket(marketId);
+        }
+        catch (final SnapshotException ex)
+        {
+            errorHandler.onError(ex); // The next start removes what is left.
         }
     }
 

@@ -29,6 +29,7 @@ public final class Admission
     private final PausedAppends queued = new PausedAppends();
     private boolean isPaused;
     private boolean isBelowMinimumW;
+    private boolean isClosed;
     private long pauseDeadlineNs;
 
     /**
@@ -85,6 +86,17 @@ public final class Admission
         isBelowMinimumW = isBelow;
     }
 
+    /** Refuses new appends for good. */
+    public void close()
+    {
+        isClosed = true;
+    }
+
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
     private boolean isLive()
     {
         return OwnerState.LIVE == market.state() && !isBelowMinimumW;
@@ -136,7 +148,7 @@ public final class Admission
         final Append first = run.first;
         final ClientSession session = first.session;
         final boolean isOpen = isLive() && !isPaused(nowNs) && isIdle() && hasFreeSpace.getAsBoolean();
-        if (!isOpen || !session.isInOrder(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
+        if (!isOpen || isClosed || !session.isInOrder(run.marketId, first.refusalsSeen) || !areAllNew(first) ||
             null != incarnations.admit(session, first.incarnation, null, nowNs))
         {
             return false;
@@ -225,6 +237,11 @@ public final class Admission
             return handleDuplicate(remembered, append, nowNs);
         }
 
+        if (isClosed) // Only after deduplication, because the retry of a stored append must not be refused.
+        {
+            return session.closedMarketCode();
+        }
+
         if (!hasFreeSpace.getAsBoolean())
         {
             // Refuse before writing: once the frame has a txid, its outcome could only be UNKNOWN.
@@ -309,6 +326,11 @@ public final class Admission
         {
             // A retry could not detect this conflict, so record it now.
             append.session.markUsedByAnother(append.clientSequence, sessions.windowMax());
+        }
+
+        if (isClosed && isLive() && Attempt.FIRST == append.attempt)
+        {
+            return append.session.closedMarketCode();
         }
 
         return isLive() ? RefusalCode.OUT_OF_TURN : notLiveCode();

@@ -241,7 +241,8 @@ public final class ClientPublisher
     boolean features(final ClientSession session)
     {
         return session.stream.offer(staging, 0, new SessionFeaturesEncoder().wrapAndApplyHeader(staging, 0, header)
-            .clientSession(session.id).features(Features.APPEND_BATCH | Features.OUTCOME_RANGE).limit());
+            .clientSession(session.id)
+            .features(Features.APPEND_BATCH | Features.OUTCOME_RANGE | Features.MARKET_CLOSED).limit());
     }
 
     /** Responds to a request for a market that this node does not serve, or serves under a different name. */

@@ -34,6 +34,12 @@ public final class ClientRequests
         markets.put(marketId, market);
     }
 
+    public void remove(final long marketId)
+    {
+        markets.remove(marketId);
+        sessions.forgetMarket(marketId);
+    }
+
     /**
      * Returns the session of a request, or reports an error and returns null if the session is unknown. No response can be sent
      * in that case, so the client ends the request as UNKNOWN.
@@ -263,6 +269,7 @@ public final class ClientRequests
         final ClientSession session = sessions.get(sessionId);
         if (null != session)
         {
+            session.knowsClosedMarkets = Features.has(features, Features.MARKET_CLOSED);
             session.usesBatches = Features.has(features, Features.APPEND_BATCH);
             session.acceptsRanges = session.usesBatches || Features.has(features, Features.OUTCOME_RANGE);
         }

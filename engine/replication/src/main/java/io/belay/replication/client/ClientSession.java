@@ -2,6 +2,7 @@ package io.belay.replication.client;
 
 import io.belay.journal.ClientWindows;
 import io.belay.sbe.client.AppendDecoder;
+import io.belay.sbe.client.RefusalCode;
 import io.belay.support.internal.NamePatterns;
 import io.belay.transport.OutboundStream;
 import io.belay.wire.internal.RefusalCounts;
@@ -48,6 +49,7 @@ public final class ClientSession
     /** Whether the client has requested batches, each of which a journal may then store as one record. */
     boolean usesBatches;
     boolean acceptsRanges;
+    boolean knowsClosedMarkets;
     /** The address and port of a remote client; empty for a local one. */
     String endpoint = "";
     /** The memory of the client's {@link PausedAppends} in all markets. */
@@ -134,6 +136,22 @@ public final class ClientSession
     void countRefusal(final long marketId)
     {
         refusals.incrementAndGet(marketId);
+    }
+
+    RefusalCode closedMarketCode()
+    {
+        return knowsClosedMarkets ? RefusalCode.MARKET_CLOSED : RefusalCode.BAD_REQUEST;
+    }
+
+    void forgetMarket(final long marketId)
+    {
+        refusals.remove(marketId);
+        incarnations.remove(marketId);
+        fencedMarkets.remove(marketId);
+        if (null != permittedMarkets)
+        {
+            permittedMarkets.remove(marketId);
+        }
     }
 
     /** Returns whether the client had seen all its refusals when it sent an append, or does not require ordering. */

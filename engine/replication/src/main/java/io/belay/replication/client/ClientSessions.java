@@ -326,6 +326,11 @@ public final class ClientSessions
         session.unsentOutcomes.add(kind, code, marketId, clientSequence);
     }
 
+    void forgetMarket(final long marketId)
+    {
+        byId.values().forEach((session) -> session.forgetMarket(marketId));
+    }
+
     int windowMax()
     {
         return config.clientWindowMax();

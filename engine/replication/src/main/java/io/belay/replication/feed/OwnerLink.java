@@ -22,6 +22,7 @@ public final class OwnerLink
     String unresponsiveMessage;
     /** Whether the last heartbeat was back pressured and must be retried. */
     boolean isHeartbeatPending;
+    boolean hasAnnouncedMarketList;
     /** Whether the standby has announced read leases since the last periodic heartbeat. */
     boolean hasAnnouncedLeases;
     boolean hasAnnouncedReadiness;
@@ -108,6 +109,11 @@ public final class OwnerLink
     public boolean exchangesClocks()
     {
         return hasAnnouncedClockReports && isAlive();
+    }
+
+    public boolean hasMarketList()
+    {
+        return hasAnnouncedMarketList;
     }
 
     /** Returns whether the peer has announced a graceful shutdown, so that its absence is expected. Thread-safe. */

@@ -4,8 +4,8 @@ import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.OwnerNode;
 import io.belay.wire.Features;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
 
 /**
@@ -16,7 +16,7 @@ public final class OwnerLinks
     public static final int HEARTBEAT_MARKETS_MAX = 24;
 
     private final OwnerNode node;
-    private final List<OwnerLink> links = new ArrayList<>();
+    private final List<OwnerLink> links = new CopyOnWriteArrayList<>();
     private final long startNs;
 
     public OwnerLinks(final OwnerNode node)
@@ -55,7 +55,7 @@ public final class OwnerLinks
     /** Returns whether another node is reachable and answers RepairRequest. Thread-safe once all links have been added. */
     public boolean servesRepairs(final int nodeId)
     {
-        return to(nodeId).servesRepairs;
+        return null != to(nodeId) && to(nodeId).servesRepairs;
     }
 
     /** See {@link OwnerLink#hasAnnouncedStop}. Thread-safe once all links have been added. */
@@ -171,6 +171,7 @@ public final class OwnerLinks
         link.servesRepairs = Features.has(features, Features.REPAIR);
         link.hasAnnouncedReadiness = Features.has(features, Features.RUNNER_READINESS);
         link.hasAnnouncedFollowers = Features.has(features, Features.FOLLOWERS);
+        link.hasAnnouncedMarketList = Features.has(features, Features.MARKET_LIST);
         link.hasAnnouncedClockReports = Features.has(features, Features.CLOCK_REPORT);
         link.hasAnnouncedForcedEpochs = Features.has(features, Features.FORCED_EPOCH_NOTICE);
         final boolean wasAlive = link.isAlive();

@@ -39,6 +39,8 @@ public final class OwnerNode
     public final SharedMachines machines = new SharedMachines();
     /** The number of configured markets. */
     public int marketCount;
+    /** Whether the agent has begun its duty cycles. */
+    public boolean isRunning;
 
     /**
      * @param instance a random number that identifies this incarnation of the node.

@@ -595,6 +595,16 @@ public final class SharedMarketStates
         return statesByMarketId.get(marketId);
     }
 
+    public void remove(final long marketId)
+    {
+        statesByMarketId.remove(marketId);
+    }
+
+    public int count()
+    {
+        return statesByMarketId.size();
+    }
+
     public SharedState get(final long marketId)
     {
         return statesByMarketId.computeIfAbsent(marketId, (id) -> new SharedState(historyChangeCount));

@@ -321,6 +321,11 @@ public final class AckPublisher implements ReplicaOutput
         features |= Features.FORCED_EPOCH_NOTICE;
     }
 
+    public void announceMarketList()
+    {
+        features |= Features.MARKET_LIST;
+    }
+
     /** Announces that this node reports and accepts the readiness of state machines. */
     public void announceReadiness()
     {

@@ -103,11 +103,29 @@ public final class ReplicaCore
         final ReplicaMarket market = new ReplicaMarket(
             marketId, name, sink.history(marketId), sharedStates.get(marketId), ownerNodeId);
         markets.put(marketId, market);
-        layout.add(market::listHotObjects);
+        layout.add(market.hotObjects);
         market.sharedStateWriter.follow(ownerNodeId, market.fenceEpoch);
         market.publishEpochChain();
 
         return market;
+    }
+
+    /** Drops a deleted market. Nothing publishes its watermarks afterwards, so their memory can be reused. */
+    public void remove(final long marketId)
+    {
+        final ReplicaMarket market = markets.remove(marketId);
+        layout.remove(market.hotObjects);
+        if (market.dirty || market.isSubmitted)
+        {
+            unsynced.drain();
+        }
+
+        if (ReplicaState.IDLE != market.state())
+        {
+            market.transitionTo(ReplicaState.IDLE);
+        }
+        market.isAckPending = false;
+        market.pendingStatusReason = StateReason.NULL_VAL;
     }
 
     /**
@@ -136,6 +154,14 @@ public final class ReplicaCore
         market.follower = new FollowerMarket(nodeId, market, log, timing, hasRoom, firstSubscription, errorHandler);
 
         return market.follower;
+    }
+
+    /** Makes a follower a spare. Its journal keeps what it has. */
+    public void disableFollowing(final long marketId)
+    {
+        final ReplicaMarket market = markets.get(marketId);
+        market.follower.onSessionOpened();
+        market.follower = null;
     }
 
     public long malformedMessageCount()
@@ -299,6 +325,14 @@ public final class ReplicaCore
     public void onBase(final SnapshotHead head)
     {
         final ReplicaMarket market = markets.get(head.numbers().marketId());
+        if (null != market) // Otherwise it has been deleted.
+        {
+            rebase(market, head);
+        }
+    }
+
+    private void rebase(final ReplicaMarket market, final SnapshotHead head)
+    {
         final MarketHistory history = market.history;
         final long position = head.numbers().position();
         // The end of a trimmed epoch is unknown, so only its start is taken as common. The head covers what was committed in it.

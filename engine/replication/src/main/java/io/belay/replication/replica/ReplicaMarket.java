@@ -1,10 +1,9 @@
 package io.belay.replication.replica;
 
-import java.util.function.Consumer;
-
 import io.belay.journal.CommonPoint;
 import io.belay.journal.EpochAllocator;
 import io.belay.journal.EpochChain;
+import io.belay.journal.HeapLayout;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
 import io.belay.replication.MarketDefinition;
@@ -13,6 +12,8 @@ import io.belay.sbe.wal.ResponseCode;
 import io.belay.sbe.wal.StateReason;
 import io.belay.wire.Epoch;
 
+import java.util.function.Consumer;
+
 /**
  * A replica's state for one market: the session with the owner, the fence, the durable position and the pending responses.
  */
@@ -20,6 +21,7 @@ public final class ReplicaMarket
 {
     public final long marketId;
     final String name;
+    final HeapLayout.Source hotObjects = this::listHotObjects;
     public final MarketHistory history;
     public final SharedMarketStates.SharedState sharedState;
     final SharedMarketStates.SharedState.JournalAgentWriter sharedStateWriter;

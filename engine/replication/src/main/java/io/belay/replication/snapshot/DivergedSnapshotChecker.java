@@ -64,6 +64,11 @@ public final class DivergedSnapshotChecker
         checkedChangeCount = -1;
     }
 
+    public void remove(final long marketId)
+    {
+        markets.removeIf((each) -> marketId == each.market.marketId());
+    }
+
     public void doWork()
     {
         final long changeCount = sharedStates.historyChangeCount();

@@ -25,6 +25,11 @@ public final class LocalSnapshotSourceState implements SnapshotSourceState
         known.add(marketId);
     }
 
+    public void remove(final long marketId)
+    {
+        known.remove(marketId);
+    }
+
     @Override
     public long journalId()
     {

@@ -58,6 +58,13 @@ public final class OwnedSnapshotMarkets implements SnapshotMarkets, AutoCloseabl
         known.add(marketId);
     }
 
+    public void remove(final long marketId)
+    {
+        known.remove(marketId);
+        plainStreams.remove(marketId);
+        discardPending(marketId);
+    }
+
     /** Refuses uploads for a market, unless it has damaged frames. */
     public void addPlainStream(final long marketId)
     {

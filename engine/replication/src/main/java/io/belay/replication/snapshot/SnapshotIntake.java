@@ -342,6 +342,12 @@ public final class SnapshotIntake
         }
     }
 
+    public void onMarketDeleted(final long marketId)
+    {
+        uploads.stream().filter((upload) -> marketId == upload.first.marketId() && upload.state.isOpen())
+            .forEach((upload) -> upload.end(SnapshotCode.UNKNOWN_MARKET, "the market has been deleted"));
+    }
+
     /** Returns the number of uploads in progress. */
     public int openCount()
     {

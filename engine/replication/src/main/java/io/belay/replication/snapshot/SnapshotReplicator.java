@@ -87,13 +87,25 @@ public final class SnapshotReplicator
         this.errorHandler = errorHandler;
     }
 
-    public void add(final MarketDefinition market)
+    public synchronized void add(final MarketDefinition market)
     {
         downloads.add(new MarketDownload(market, sharedStates.get(market.marketId())));
+        checkedChangeCount = -1;
+    }
+
+    public synchronized void remove(final long marketId)
+    {
+        downloads.removeIf((download) -> marketId == download.market.marketId());
+        due.removeIf((download) -> marketId == download.market.marketId());
+        if (null != current && marketId == current.market.marketId())
+        {
+            receiver.close();
+            current = null;
+        }
     }
 
     /** Returns the error of a download that keeps failing, or null. Thread-safe once all markets have been added. */
-    public String error()
+    public synchronized String error()
     {
         for (int i = 0; i < downloads.size(); i++)
         {

@@ -75,6 +75,15 @@ public final class SnapshotRetentionGuard
         publishLimit();
     }
 
+    /** Retains nothing for a deleted market, from the next periodic update on. */
+    public void remove(final long marketId)
+    {
+        stored.remove(marketId);
+        storedTxids.remove(marketId);
+        streamTxids.remove(marketId);
+        inProgress.remove(marketId);
+    }
+
     /**
      * Retains the entries after a snapshot that is being stored. With concurrent uploads the earliest position applies, because
      * any of them may be abandoned.

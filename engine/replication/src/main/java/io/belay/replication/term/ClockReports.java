@@ -32,7 +32,7 @@ final class ClockReports implements ClockGuard.Listener
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ClockReportDecoder report = new ClockReportDecoder();
     /** Null until the agent runs. */
-    private int[] peerIds;
+    private boolean isListening;
     private long reportedNs;
     private boolean isWrongReported;
 
@@ -52,9 +52,9 @@ final class ClockReports implements ClockGuard.Listener
             return;
         }
 
-        if (null == peerIds)
+        if (!isListening)
         {
-            peerIds = nodes.otherNodeIds();
+            isListening = true;
             node.clocks.guard.listener(this);
         }
 
@@ -66,7 +66,7 @@ final class ClockReports implements ClockGuard.Listener
 
         final boolean areAllDue = nowNs - reportedNs >= INTERVAL_NS;
         reportedNs = areAllDue ? nowNs : reportedNs;
-        for (final int peerId : peerIds)
+        for (final int peerId : nodes.otherNodeIds())
         {
             final OwnerLink link = links.to(peerId);
             if (null != link && link.exchangesClocks())

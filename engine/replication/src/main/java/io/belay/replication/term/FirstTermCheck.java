@@ -43,6 +43,8 @@ final class FirstTermCheck
     private long newestFollowerEpoch = Epoch.NONE;
     private boolean isComplete;
     private boolean isOwnershipUnknown;
+    /** A market that is added to a running node waits only until all nodes have responded. */
+    private final boolean endsEarly;
     private long lastPollNs;
     private long nextRequestNs;
     private long deadlineNs;
@@ -56,6 +58,7 @@ final class FirstTermCheck
         this.nodes = nodes;
         this.missingOwnerDetector = missingOwnerDetector;
         lastPollNs = node.nanoTime() - RESPONSE_TIMEOUT_NS;
+        endsEarly = node.isRunning;
         isComplete = !market.log().chain().isEmpty();
     }
 
@@ -152,7 +155,22 @@ final class FirstTermCheck
             }
         }
 
+        deadlineNs = endsEarly && haveAllResponded() ? nowNs : deadlineNs;
+
         return nowNs - deadlineNs >= 0 && !awaitsReplica();
+    }
+
+    private boolean haveAllResponded()
+    {
+        for (final int nodeId : nodes.otherNodeIds())
+        {
+            if (!respondedNodeIds.contains(nodeId) && (market.definition.hasFollowers() || nodeId != market.term.linkNodeId()))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /**

@@ -58,6 +58,8 @@ final class ForcedEpochAnnouncer
     /** Must be called after the other nodes have been connected. Until then nothing is announced. */
     void enable()
     {
+        peers.clear();
+        peersById.clear();
         for (final int nodeId : nodes.otherNodeIds())
         {
             final Peer peer = new Peer(nodes.publisher(nodeId), node.nanoTime());

@@ -44,7 +44,6 @@ final class MachinePlacement
     private final Long2ObjectHashMap<OwnerMarket> markets;
     private final List<Machine> machines = new ArrayList<>();
     private final Long2ObjectHashMap<Machine> byMarketId = new Long2ObjectHashMap<>();
-    private int[] peerIds;
 
     private final class Machine
     {
@@ -90,7 +89,7 @@ final class MachinePlacement
 
         boolean isReadyElsewhere()
         {
-            for (final int nodeId : peerIds)
+            for (final int nodeId : nodes.otherNodeIds())
             {
                 if (isReadyAt(nodeId))
                 {
@@ -122,13 +121,18 @@ final class MachinePlacement
         Machine machine = byMarketId.get(market.log().marketId());
         if (null == machine)
         {
-            peerIds = nodes.otherNodeIds();
             machine = new Machine(market);
             machines.add(machine);
             byMarketId.put(market.log().marketId(), machine);
         }
 
         return machine;
+    }
+
+    void onMarketRemoved(final OwnerMarket market)
+    {
+        machines.remove(byMarketId.remove(market.log().marketId()));
+        machines.forEach((machine) -> machine.outputs = market == machine.outputs ? null : machine.outputs);
     }
 
     /** Returns whether a replica of a state machine on this market is known here, or at another node. */
@@ -185,6 +189,11 @@ final class MachinePlacement
         final List<LocalMachine> local = node.machines.local();
         for (int i = 0; i < local.size(); i++)
         {
+            if (!markets.containsKey(local.get(i).marketId()))
+            {
+                continue; // The market is being added or deleted.
+            }
+
             final Machine machine = machineOf(markets.get(local.get(i).marketId()));
             machine.local = local.get(i).readiness();
             if (null == machine.outputs || Readiness.PRIMARY == machine.local)
@@ -201,7 +210,7 @@ final class MachinePlacement
         {
             final Machine machine = machines.get(i);
             final long marketId = machine.commands.log().marketId();
-            for (final int nodeId : peerIds)
+            for (final int nodeId : nodes.otherNodeIds())
             {
                 if (null != machine.local && !node.disk().isStalled() && exchangesNotices(nodeId))
                 {
@@ -258,7 +267,7 @@ final class MachinePlacement
     /** Returns a follower with a ready replica if this node owns the command market, and its standby has none. */
     private int readyFollower(final Machine machine)
     {
-        for (final int nodeId : peerIds)
+        for (final int nodeId : nodes.otherNodeIds())
         {
             if (maySwap(machine.commands, nodeId) && machine.isReadyAt(nodeId) &&
                 machine.commands.sharedState().followerReport(nodeId).isEligible(node.nanoTime()) &&
@@ -279,7 +288,7 @@ final class MachinePlacement
             return machine.commands.term.partnerNodeId();
         }
 
-        for (final int nodeId : peerIds)
+        for (final int nodeId : nodes.otherNodeIds())
         {
             if (Readiness.PRIMARY == machine.at(nodeId))
             {
@@ -313,7 +322,7 @@ final class MachinePlacement
         for (final Machine machine : machines)
         {
             if (market == machine.commands && Readiness.NOT_READY == machine.at(standbyId) &&
-                IntStream.of(peerIds).filter(mayReplace).anyMatch(machine::isReadyAt))
+                IntStream.of(nodes.otherNodeIds()).filter(mayReplace).anyMatch(machine::isReadyAt))
             {
                 return warning + "start a replica of the state machine beside it";
             }

@@ -20,7 +20,7 @@ import io.belay.wire.Epoch;
  */
 public abstract class MarketOwnership implements ServedMarket
 {
-    final MarketDefinition definition;
+    MarketDefinition definition;
     final EpochAllocator epochs;
     private final OwnerNode node;
     private final PeerNodes nodes;

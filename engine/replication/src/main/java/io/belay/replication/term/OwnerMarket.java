@@ -1,9 +1,7 @@
 package io.belay.replication.term;
 
-import java.util.List;
-import java.util.function.BooleanSupplier;
-
 import io.belay.journal.EpochChain;
+import io.belay.journal.HeapLayout;
 import io.belay.journal.ReadLease;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientMarket;
@@ -19,6 +17,10 @@ import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.log.SharedMarketStates;
 import org.agrona.concurrent.EpochClock;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * One market at one node, with all its owner-side components. {@link TermStateMachine} and {@link ReplicaStatusHandler} drive the
@@ -36,9 +38,11 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     final StandbySelector selector;
     final OwnerChangeRunner ownerChangeRunner;
     final StandbyJoin join;
+    final MarketListing listing;
+    final HeapLayout.Source hotObjects = this::listHotObjects;
     private final StandbyLagMonitor standbyLag;
     /** Null unless the market has followers. */
-    private final FollowerDuties followers;
+    private FollowerDuties followers;
     private final List<OwnerMarket> activeMarkets;
     private boolean isActive;
     private long lastAppendCount;
@@ -74,6 +78,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         standbyLag = new StandbyLagMonitor(node.config().replicaTimeoutNs());
         termStateMachine = new TermStateMachine(this, node);
         reports = new ReplicaStatusHandler(this, node, nodes);
+        listing = new MarketListing(this, nodes);
         spare = new SpareCheck(this, node, nodes);
         followers = definition.hasFollowers() ? new FollowerDuties(this, node, nodes) : null;
     }
@@ -148,6 +153,36 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
         return !isActive;
     }
 
+    private void listHotObjects(final Consumer<Object> list)
+    {
+        clients.listHotObjects(list);
+        quorum.listHotObjects(list);
+    }
+
+    void setMembers(final List<Integer> memberNodeIds, final OwnerNode node, final PeerNodes nodes)
+    {
+        definition = definition.withMembers(memberNodeIds);
+        followers = definition.hasFollowers() ? new FollowerDuties(this, node, nodes) : null;
+    }
+
+    /** Ends a deleted market, and sends an outcome for each of its appends. */
+    void end(final long nowNs)
+    {
+        if (isOwner())
+        {
+            replicas.end();
+            clients.outcomes.abandonAll(nowNs);
+            sharedStateWriter().setOwned(false);
+            transitionTo(OwnerState.FOLLOWING);
+            log().end();
+        }
+        clients.admission.resume();
+        clients.admission.step(nowNs);
+        ownerChangeRunner.onSteppedDown("the market has been deleted");
+        activeMarkets.remove(this);
+        isActive = true; // So it is never listed again.
+    }
+
     boolean isIdle()
     {
         return (OwnerState.LIVE == state() || !isOwner()) && !clients.outcomes.isBackPressured() &&
@@ -200,7 +235,7 @@ public final class OwnerMarket extends MarketOwnership implements ReplicatedMark
     @Override
     public int open(final ReplicaSlot slot, final OwnerLink replicaLink, final long nowNs)
     {
-        return replicas.open(slot, replicaLink, nowNs);
+        return listing.awaitsRecordAt(slot.nodeId) ? 0 : replicas.open(slot, replicaLink, nowNs);
     }
 
     @Override

@@ -2,11 +2,16 @@ package io.belay.replication.term;
 
 import io.belay.journal.HeapLayout;
 import io.belay.journal.MarketHistory;
+import io.belay.journal.internal.markets.MarketList;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.client.ClientSessions;
 import io.belay.replication.client.PendingAppends;
 import io.belay.replication.feed.OwnerLinks;
 import io.belay.replication.internal.fencing.DurableFences;
+import io.belay.replication.internal.markets.MarketCommands;
+import io.belay.replication.internal.markets.MarketHost;
+import io.belay.replication.internal.markets.MarketListService;
+import io.belay.replication.internal.tasks.AgentTasks;
 import io.belay.replication.log.MarketLog;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
@@ -15,6 +20,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -95,13 +101,72 @@ public final class OwnerMarkets
         all.add(market);
         forcedEpochs.onMarketAdded(market);
         market.termStateMachine.start();
-        layout.add((list) ->
+        layout.add(market.hotObjects);
+        if (null != nodes.marketList && nodes.marketList.isClosed(definition.marketId()))
         {
-            market.clients.listHotObjects(list);
-            market.quorum.listHotObjects(list);
-        });
+            market.listing.close();
+        }
 
         return market;
+    }
+
+    /** Drops a deleted market. */
+    public void remove(final long marketId)
+    {
+        final OwnerMarket market = byId.remove(marketId);
+        market.end(node.nanoTime());
+        all.remove(market);
+        layout.remove(market.hotObjects);
+        machines.onMarketRemoved(market);
+        node.marketCount--;
+    }
+
+    public void setMembers(final long marketId, final List<Integer> memberNodeIds)
+    {
+        byId.get(marketId).setMembers(memberNodeIds, node, nodes);
+    }
+
+    public MarketCommands enableMarketList(
+        final long journalId, final MarketList list, final MarketHost host, final AgentTasks tasks)
+    {
+        nodes.marketList = new MarketListService(new MarketListService.Identity(node.id(), node.instance(), journalId),
+            list, host, tasks, new MarketDirectory(this, node, nodes, links));
+        nodes.marketList.setPeers(nodes.otherNodeIds());
+
+        return nodes.marketList.commands();
+    }
+
+    /** Called when the streams to a node have been opened or replaced. */
+    public void onNodeConnected(final int nodeId, final String name, final String site)
+    {
+        nodes.add(nodeId, name);
+        nodes.setSite(nodeId, site);
+        nodes.restore(nodeId);
+        announcer.enable();
+        for (final OwnerMarket market : all)
+        {
+            // The local journal's session was bound to the previous WAL stream.
+            if (market.isOwner() && OwnerState.PASSING != market.state() && nodeId == market.term.linkNodeId())
+            {
+                market.termStateMachine.restartTerm(node.nanoTime(), "the address of node " + name + " has changed");
+            }
+        }
+    }
+
+    public void onNodeRemoved(final int nodeId)
+    {
+        nodes.remove(nodeId);
+        announcer.enable();
+    }
+
+    /** Finds a market of which a node is a replica. A spare's knowledge may be outdated, so it does not count. */
+    public Optional<String> findMarketOf(final int nodeId)
+    {
+        return all.stream()
+            .filter((market) -> market.isOwner() || node.id() == market.standbyNodeId() ||
+                (market.hasFollowerCopy() && market.definition.memberNodeIds().contains(node.id())))
+            .filter((market) -> nodeId == market.ownerNodeId() || nodeId == market.listing.standbyNodeId())
+            .map(OwnerMarket::name).findFirst();
     }
 
     /** Returns the market with the given id, or null if it is not configured on this node. */
@@ -147,11 +212,17 @@ public final class OwnerMarkets
 
     public void doPeriodicWork(final long nowNs)
     {
+        node.isRunning = true;
         layout.refresh();
         node.flushMarketReports();
         machines.doPeriodicWork(nowNs);
         clockReports.doPeriodicWork(nowNs);
         announcer.doPeriodicWork();
+        if (null != nodes.marketList)
+        {
+            nodes.marketList.doPeriodicWork();
+        }
+
         for (int i = all.size() - 1; i >= 0; i--)
         {
             all.get(i).doPeriodicWork(nowNs);
@@ -241,6 +312,6 @@ public final class OwnerMarkets
             }
         }
 
-        return work;
+        return null == nodes.marketList ? work : work + nodes.marketList.step(nowNs);
     }
 }

@@ -111,7 +111,7 @@ final class OwnerRules
      */
     void prepareSwap(final long nowNs)
     {
-        if (node.hasManyMarkets())
+        if (!isPermitRequestedEarly && (node.hasManyMarkets() || !market.definition.hasFollowers()))
         {
             return;
         }

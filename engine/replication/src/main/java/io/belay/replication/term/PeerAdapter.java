@@ -72,10 +72,18 @@ public final class PeerAdapter implements MessageHandler
             case ClockReportDecoder.TEMPLATE_ID -> markets.clockReports.onReport(buffer, offset);
             case ForcedEpochNoticeDecoder.TEMPLATE_ID ->
                 onForcedEpochNotice(forcedEpochNotice.wrapAndApplyHeader(buffer, offset, leaseHeader));
-            default -> malformedMessages.add("a node", "unexpected message type");
+            default -> onOtherMessage(buffer, offset);
         }
 
         return true;
+    }
+
+    private void onOtherMessage(final DirectBuffer buffer, final int offset)
+    {
+        if (null == nodes.marketList || !nodes.marketList.onMessage(buffer, offset))
+        {
+            malformedMessages.add("a node", "unexpected message type");
+        }
     }
 
     /** Handles another node's request that a market be handed over to it. */

@@ -1,6 +1,7 @@
 package io.belay.replication.term;
 
 import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.markets.MarketListService;
 import io.belay.transport.OutboundStream;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2LongHashMap;
@@ -14,6 +15,10 @@ public final class PeerNodes
     private final Int2ObjectHashMap<String> names = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<String> sites = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<PeerPublisher> publishers = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<PeerPublisher> removed = new Int2ObjectHashMap<>();
+    private int[] otherNodeIds = {};
+    /** Null if the node has no market list. */
+    MarketListService marketList;
     final OwnerLivenessTracker liveness = new OwnerLivenessTracker(0);
     final RestartInquiry restartInquiry = new RestartInquiry(this);
     /** The time of the last notice from each node that is shutting down or has a full disk. */
@@ -47,6 +52,34 @@ public final class PeerNodes
     public void connect(final int nodeId, final OutboundStream stream)
     {
         publishers.put(nodeId, new PeerPublisher(selfNodeId, nodeId, stream));
+        onPeersChanged();
+    }
+
+    void remove(final int nodeId)
+    {
+        names.remove(nodeId);
+        removed.put(nodeId, publishers.remove(nodeId));
+        restartInquiry.onResponse(nodeId);
+        onPeersChanged();
+    }
+
+    /** Undoes any removal of a node. */
+    void restore(final int nodeId)
+    {
+        if (removed.containsKey(nodeId))
+        {
+            publishers.put(nodeId, removed.remove(nodeId));
+            onPeersChanged();
+        }
+    }
+
+    private void onPeersChanged()
+    {
+        otherNodeIds = publishers.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
+        if (null != marketList)
+        {
+            marketList.setPeers(otherNodeIds);
+        }
     }
 
     /** Returns the publisher to another node, or null if the node is this one or is not configured. */
@@ -84,10 +117,10 @@ public final class PeerNodes
         return areAllSent;
     }
 
-    /** Returns the ids of all other nodes in ascending order. */
+    /** Returns the ids of all other nodes in ascending order. The caller must not change them. */
     int[] otherNodeIds()
     {
-        return publishers.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
+        return otherNodeIds;
     }
 
     String name(final int nodeId)
@@ -108,7 +141,7 @@ public final class PeerNodes
     {
         return "node '" + name + "' is not configured here; the configured nodes are " +
             String.join(", ", names.values().stream().sorted().toList()) + ". Add the node to this node's configuration file, " +
-            "and restart this node";
+            "and run 'belay config reload'";
     }
 
     /** Returns the id of a node, or {@link MarketDefinition#NOBODY} if no node has that name. */

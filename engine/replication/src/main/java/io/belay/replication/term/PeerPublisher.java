@@ -13,6 +13,7 @@ import io.belay.sbe.wal.MessageHeaderEncoder;
 import io.belay.sbe.wal.OwnerHelloEncoder;
 import io.belay.sbe.wal.PassEncoder;
 import io.belay.transport.OutboundStream;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 import java.util.List;
@@ -49,6 +50,11 @@ public final class PeerPublisher
     int nodeId()
     {
         return nodeId;
+    }
+
+    boolean send(final DirectBuffer message, final int length)
+    {
+        return stream.offer(message, 0, length);
     }
 
     boolean handoverRequest(final long handoverId, final long marketId)

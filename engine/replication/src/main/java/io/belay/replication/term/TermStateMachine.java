@@ -147,6 +147,12 @@ final class TermStateMachine
 
     private int startEpoch()
     {
+        if (!market.listing.isMergedWithStandby())
+        {
+            market.problem("the standby has not merged the market list; a closed market needs version 0.4.0 there");
+            return 0;
+        }
+
         return log.startEpoch(market.term, quorum.local().journalId, replicas.standbyJournalId()) ?
             transitionTo(OwnerState.ESTABLISHING) : 0;
     }
@@ -378,7 +384,7 @@ final class TermStateMachine
         {
             apply(market.rules.onLivenessCheck(), nowNs);
         }
-        else if (market.definition.hasFollowers() && OwnerState.LIVE == market.state() && 2 == market.term.w())
+        else if (OwnerState.LIVE == market.state() && 2 == market.term.w())
         {
             market.rules.prepareSwap(nowNs);
         }

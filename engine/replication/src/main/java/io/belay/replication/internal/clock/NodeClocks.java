@@ -23,6 +23,12 @@ public final class NodeClocks
         this.guard = guard;
         firstShards.values().stream().distinct().sorted().forEach((first) -> stores.add(new StoreClock(MarketId.of(first))));
         stores.forEach((store) -> storesByShard.put(store.marketId, store));
+        addShards(firstShards);
+    }
+
+    /** Adds shards to the known stores. Once the owner agent runs, only its thread may call this. */
+    public void addShards(final Map<String, String> firstShards)
+    {
         firstShards.forEach((market, first) -> storesByShard.put(MarketId.of(market), storeOf(MarketId.of(first))));
     }
 

@@ -87,6 +87,17 @@ public final class FollowerClient implements AutoCloseable
         byMarketId.put(marketId, subscription);
     }
 
+    public boolean hasMarket(final long marketId)
+    {
+        return byMarketId.containsKey(marketId);
+    }
+
+    public void removeMarket(final long marketId)
+    {
+        subscriptions.remove(byMarketId.remove(marketId));
+        nextIndex = nextIndex < subscriptions.size() ? nextIndex : 0;
+    }
+
     /** Returns the number of messages received. The caller must then fsync the journal. */
     public int doWork()
     {

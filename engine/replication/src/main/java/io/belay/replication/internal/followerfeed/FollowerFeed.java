@@ -11,6 +11,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Feeds one follower with all of its markets. One scan stays at the end of the journal. Catch-up scans serve the markets that
@@ -31,7 +32,7 @@ final class FollowerFeed implements AutoCloseable
 
     private final FeedContext context;
     private final FeedPublisher publisher;
-    private final List<MarketFeed> markets = new ArrayList<>();
+    private final List<MarketFeed> markets = new CopyOnWriteArrayList<>();
     private final Long2ObjectHashMap<MarketFeed> byMarketId = new Long2ObjectHashMap<>();
     private final List<MarketFeed> awaitingResponse = new ArrayList<>();
     private final List<MarketFeed> withQueuedEntries = new ArrayList<>();
@@ -56,9 +57,25 @@ final class FollowerFeed implements AutoCloseable
 
     void addMarket(final long marketId, final SharedMarketStates.SharedState sharedState, final FollowerReport report)
     {
+        if (byMarketId.containsKey(marketId))
+        {
+            return;
+        }
+
         final MarketFeed market = new MarketFeed(context, marketId, sharedState, report, publisher, withQueuedEntries);
         markets.add(market);
         byMarketId.put(marketId, market);
+    }
+
+    void removeMarket(final long marketId)
+    {
+        final MarketFeed market = byMarketId.remove(marketId);
+        if (null != market)
+        {
+            market.end();
+            markets.remove(market);
+            awaitingResponse.remove(market);
+        }
     }
 
     long neededSequence()

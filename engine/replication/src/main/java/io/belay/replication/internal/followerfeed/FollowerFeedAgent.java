@@ -18,8 +18,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Records the status of the other nodes' copies, and feeds the followers of the markets that this node owns. It reads the local
@@ -33,7 +33,7 @@ public final class FollowerFeedAgent implements Agent
     private final FeedContext context;
     private final NanoClock clock;
     private final InboundStream inbound;
-    private final List<FollowerFeed> feeds = new ArrayList<>();
+    private final List<FollowerFeed> feeds = new CopyOnWriteArrayList<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final FollowerStatusDecoder status = new FollowerStatusDecoder();
     private final MessageHandler onMessage = this::onMessage;
@@ -58,10 +58,15 @@ public final class FollowerFeedAgent implements Agent
         feeds.add(new FollowerFeed(context, peerNodeId, stream, clock.nanoTime()));
     }
 
-    /** Adds a market that a peer keeps. Must be called before the agent starts. */
-    public void addMarket(final long marketId, final SharedMarketStates.SharedState sharedState, final FollowerReport report)
+    /** Sets the nodes that may follow a market, which must be peers. Once the agent runs, only its thread may call this. */
+    public void setFollowers(
+        final long marketId, final SharedMarketStates.SharedState sharedState, final List<FollowerReport> reports)
     {
-        feedOf(report.nodeId()).addMarket(marketId, sharedState, report);
+        for (final FollowerFeed feed : feeds)
+        {
+            reports.stream().filter((report) -> feed.nodeId == report.nodeId()).findFirst()
+                .ifPresentOrElse((report) -> feed.addMarket(marketId, sharedState, report), () -> feed.removeMarket(marketId));
+        }
     }
 
     /**

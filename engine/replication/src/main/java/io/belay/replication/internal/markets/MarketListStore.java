@@ -1,0 +1,151 @@
+package io.belay.replication.internal.markets;
+
+import io.belay.journal.internal.markets.MarketList;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.replication.internal.tasks.AgentTasks;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongArrayList;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Stores changes to the market list on the control thread, and has the agents apply them. It numbers the changes within this
+ * process, so that another node can confirm many with one number. The list never has a record that is not fsynced.
+ */
+final class MarketListStore
+{
+    private final MarketList list;
+    private final MarketHost host;
+    private final AgentTasks tasks;
+    private final OwnerDirectory directory;
+    private final LongArrayList changedIds = new LongArrayList();
+    private final Long2LongHashMap countsByMarket = new Long2LongHashMap(0);
+    private volatile Version version;
+
+    /** A number of changes, and the digest of the list after them. */
+    record Version(int changeCount, long digest)
+    {
+    }
+
+    MarketListStore(final MarketList list, final MarketHost host, final AgentTasks tasks, final OwnerDirectory directory)
+    {
+        this.list = list;
+        this.host = host;
+        this.tasks = tasks;
+        this.directory = directory;
+        for (final long marketId : list.ids())
+        {
+            number(marketId);
+        }
+        version = new Version(changedIds.size(), list.digest());
+    }
+
+    private void number(final long marketId)
+    {
+        changedIds.addLong(marketId);
+        if (list.isDeleted(marketId))
+        {
+            countsByMarket.remove(marketId);
+        }
+        else
+        {
+            countsByMarket.put(marketId, changedIds.size());
+        }
+    }
+
+    Version version()
+    {
+        return version;
+    }
+
+    MarketList list()
+    {
+        return list;
+    }
+
+    /** Returns how many changes a node must confirm to have this market's record; 0 if there is no record. */
+    synchronized long changeCountOf(final long marketId)
+    {
+        return list.isDeleted(marketId) ? changedIds.size() : countsByMarket.get(marketId);
+    }
+
+    /** Returns the current records of the markets that some changes were about. */
+    synchronized List<MarketRecord> changes(final int from, final int to)
+    {
+        return IntStream.range(from, to).mapToObj((i) -> list.get(changedIds.getLong(i))).toList();
+    }
+
+    /**
+     * Merges records into the list.
+     *
+     * @param onEnd called on the owner agent's thread, with null once these and all earlier changes are in effect, or else with
+     *              the reason why they could not be stored.
+     */
+    void submit(final List<MarketRecord> records, final Consumer<String> onEnd)
+    {
+        tasks.control().execute(() ->
+        {
+            try
+            {
+                final List<MarketRecord> changed = store(records);
+                tasks.afterEarlierChanges(() ->
+                {
+                    changed.forEach(this::closeIfNeeded);
+                    onEnd.accept(null);
+                });
+            }
+            catch (final IOException ex)
+            {
+                tasks.owner().execute(() -> onEnd.accept("the market list cannot be stored; check the node's disk: " + ex));
+            }
+        });
+    }
+
+    private List<MarketRecord> store(final List<MarketRecord> records) throws IOException
+    {
+        final Map<Long, MarketRecord> byId = new LinkedHashMap<>();
+        records.forEach((each) -> byId.merge(each.marketId(), each, MarketRecord::merge));
+        final List<MarketRecord> changed = byId.values().stream().map(list::preview).filter(Objects::nonNull).toList();
+        if (!changed.isEmpty())
+        {
+            host.store(changed);
+            changed.forEach(this::merge);
+            publishVersion();
+            tasks.owner().execute(() -> { }); // Wakes the agent, so that other nodes store the change while this one applies it.
+            host.apply(changed);
+        }
+
+        return changed;
+    }
+
+    private synchronized void merge(final MarketRecord changed)
+    {
+        list.merge(changed);
+        number(changed.marketId());
+    }
+
+    private synchronized void publishVersion()
+    {
+        version = new Version(changedIds.size(), list.digest());
+    }
+
+    private void closeIfNeeded(final MarketRecord changed)
+    {
+        final ListedMarket market = directory.market(changed.marketId());
+        if (null != market && !changed.isOpen())
+        {
+            market.close();
+        }
+
+        if (changed.isConflicting())
+        {
+            directory.report("market " + changed.name() + ": " + MarketCommands.CONFLICT);
+        }
+    }
+}
