@@ -16,7 +16,7 @@ public final class FollowerReport
     private static final int CAUGHT_UP_TIMEOUT_DIVISOR = 4;
 
     private final int nodeId;
-    private final long timeoutNs;
+    private final FollowerTiming timing;
     /** Advances only with reports to the live owner. */
     private final CaughtUpTime caughtUp;
     /** Also advances before this node takes over, and while a silent node lacks nothing. */
@@ -36,7 +36,7 @@ public final class FollowerReport
     public FollowerReport(final int nodeId, final FollowerTiming timing, final long nowNs)
     {
         this.nodeId = nodeId;
-        timeoutNs = timing.timeoutNs();
+        this.timing = timing;
         reportedNs = nowNs;
         caughtUp = new CaughtUpTime(nowNs);
         lagStart = new CaughtUpTime(nowNs);
@@ -80,7 +80,7 @@ public final class FollowerReport
     {
         final FollowerState reported = state;
 
-        return nowNs - reportedNs > timeoutNs ? null : reported;
+        return nowNs - reportedNs > timing.timeoutNs() ? null : reported;
     }
 
     /** Returns whether the node has reported since this process started. */
@@ -96,9 +96,9 @@ public final class FollowerReport
     }
 
     /** Returns the time after which a report is outdated. */
-    public long timeoutNs()
+    public long timing.timeoutNs()()
     {
-        return timeoutNs;
+        return timing.timeoutNs();
     }
 
     /** Returns whether the last report showed a log that differs from the owner's, so that its position means nothing. */
@@ -141,7 +141,7 @@ public final class FollowerReport
     /** Returns whether the node follows this owner so closely that it could become the standby without a noticeable pause. */
     public boolean isCaughtUp(final long nowNs)
     {
-        return FollowerState.FOLLOWING == state(nowNs) && caughtUp.ageNs(nowNs) <= timeoutNs / CAUGHT_UP_TIMEOUT_DIVISOR;
+        return FollowerState.FOLLOWING == state(nowNs) && caughtUp.ageNs(nowNs) <= timing.timeoutNs() / CAUGHT_UP_TIMEOUT_DIVISOR;
     }
 
     /** Asks the owner agent for a summary of deleted entries. */
