@@ -21,6 +21,7 @@ import io.belay.node.runtime.NodeEventLog;
 import io.belay.node.runtime.NodeFailureHandler;
 import io.belay.node.runtime.NodeGauges;
 import io.belay.node.runtime.NodeWiring;
+import io.belay.node.runtime.StoredMarketList;
 import io.belay.node.status.AgentHeartbeats;
 import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.MarketRoles;
@@ -324,7 +325,11 @@ public final class Node implements AutoCloseable
                 "the node is starting or stopping, or is embedded in a program that has not called Node.enableReload");
         }
 
-        return reloadable.reload(isDryRun, agents::checkReload, agents::applyReload);
+        return reloadable.reload(isDryRun, agents::checkReload, (next) ->
+        {
+            storeMarketNames(next);
+            agents.applyReload(next);
+        });
     }
 
     private void start(final LongPredicate shouldKeepWaiting)
@@ -347,12 +352,15 @@ public final class Node implements AutoCloseable
         createDirectory();
         CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log.log(WARNING, warning));
         final FsyncTimes fsyncTimes = new FsyncTimes();
-        final ChronicleJournal journal = ChronicleJournal.open(config.journal(), epochClock, fsyncTimes);
+        final StoredMarketList markets = StoredMarketList.open(config.directory());
+        final ChronicleJournal journal =
+            ChronicleJournal.open(config.journal(), epochClock, fsyncTimes, markets.list()::isDeleted);
         closeables.push(() -> close(journal));
         closeables.push(this::logStop); // Runs while the journal lock still excludes the next node.
         journalId = journal.journalId();
-        storeMarketNames();
-        roles = MarketRoles.of(config.markets(), journal.markets());
+        markets.onJournalLocked();
+        storeMarketNames(config);
+        roles = MarketRoles.of(markets.onlyConfigured(config), journal.markets());
 
         final NodeDriver driver = closeLater(NodeDriver.of(config, log));
         aeronDirectory = driver.directory();
@@ -388,7 +396,7 @@ public final class Node implements AutoCloseable
         final AgentHeartbeats heartbeats = new AgentHeartbeats(SystemNanoClock.INSTANCE, epochClock, mark);
         failures.watch(heartbeats);
         final NodeWiring agents =
-            closeLater(new NodeWiring(config, roles, instance, streams, links, journal, fsyncTimes, errors, failures));
+            closeLater(new NodeWiring(config, markets, instance, streams, links, journal, fsyncTimes, errors, failures));
         eventLog.onStart(lastActivityMs);
         isStartLogged = true;
         agents.run(gauges, heartbeats, link, mark, eventLog, this::reload);
@@ -468,11 +476,11 @@ public final class Node implements AutoCloseable
     }
 
     /** Stores the market names for tools that read the journal, which contains only market ids. */
-    private void storeMarketNames()
+    private void storeMarketNames(final NodeConfig current)
     {
         try
         {
-            MarketNamesFile.save(config.directory(), config.markets().stream().map(MarketDefinition::name).toList());
+            MarketNamesFile.save(config.directory(), current.markets().stream().map(MarketDefinition::name).toList());
         }
         catch (final IOException ex)
         {

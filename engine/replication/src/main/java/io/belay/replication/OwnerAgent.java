@@ -326,7 +326,10 @@ public final class OwnerAgent implements Agent
     /** Sets a known fault of the path to another node, which then explains the loss of that node; null clears it. Thread-safe. */
     public void pathProblem(final int nodeId, final String problem)
     {
-        links.to(nodeId).pathProblem(problem);
+        if (null != links.to(nodeId)) // A link that a reload adds may still be queued.
+        {
+            links.to(nodeId).pathProblem(problem);
+        }
     }
 
     public int sessionCount()

@@ -147,7 +147,7 @@ final class AgentThreads implements AutoCloseable
             last.agent.isStopRequested = true;
             LockSupport.unpark(last.thread);
             Interrupts.runUninterruptibly(last.thread::join);
-            running.pop();
+            running.remove(last); // It may have started another thread meanwhile.
         }
     }
 }

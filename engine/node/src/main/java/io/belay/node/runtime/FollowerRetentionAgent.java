@@ -8,6 +8,7 @@ import org.agrona.concurrent.NanoClock;
 
 import java.util.List;
 import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class FollowerRetentionAgent implements Agent
 {
-    private final NodeConfig config;
+    private final Supplier<NodeConfig> config;
     private final IntToLongFunction neededSequence;
     private final NanoClock clock;
     private final EntryHolder holder;
@@ -25,12 +26,15 @@ final class FollowerRetentionAgent implements Agent
 
     /** @param neededSequence returns the first journal sequence that a node needs, given its id. */
     FollowerRetentionAgent(
-        final NodeConfig config, final ChronicleJournal journal, final IntToLongFunction neededSequence, final NanoClock clock)
+        final Supplier<NodeConfig> config,
+        final ChronicleJournal journal,
+        final IntToLongFunction neededSequence,
+        final NanoClock clock)
     {
         this.config = config;
         this.neededSequence = neededSequence;
         this.clock = clock;
-        holder = journal.newHolder("followers", config.readersKeepBytes());
+        holder = journal.newHolder("followers", config.get().readersKeepBytes());
         holder.holdFrom(1);
         checkedNs = clock.nanoTime();
     }
@@ -41,7 +45,7 @@ final class FollowerRetentionAgent implements Agent
         if (clock.nanoTime() - checkedNs >= ReaderRetentionAgent.CHECK_INTERVAL_NS)
         {
             checkedNs = clock.nanoTime();
-            holds = config.nodes().values().stream().map((node) -> new RetentionProbe.Hold("follower " + node.name(),
+            holds = config.get().nodes().values().stream().map((node) -> new RetentionProbe.Hold("follower " + node.name(),
                 neededSequence.applyAsLong(node.id()), "let it catch up, or remove it from belay.market.followers")).toList();
             holder.holdFrom(holds.stream().mapToLong(RetentionProbe.Hold::sequence).min().orElse(Long.MAX_VALUE));
         }

@@ -3,7 +3,6 @@ package io.belay.node.runtime;
 import io.belay.fanout.ObservedReader;
 import io.belay.node.NodeConfig;
 import io.belay.node.status.ObservedReplica;
-import io.belay.replication.MarketDefinition;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.internal.machine.LocalMachine.Readiness;
 import io.belay.replication.internal.machine.SharedMachines;
@@ -24,11 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -53,7 +51,7 @@ final class MachineRegistry implements Agent
     private final Path file;
     private final MachineFiles files;
     private final File driverDirectory;
-    private final Set<String> markets;
+    private final Predicate<String> isMarket;
     private final SharedMachines shared;
     private final NanoClock clock;
     private final Consumer<KnownMachine> onKnown;
@@ -73,6 +71,7 @@ final class MachineRegistry implements Agent
         final Path driver,
         final SharedMachines shared,
         final NanoClock clock,
+        final Predicate<String> isMarket,
         final Consumer<KnownMachine> onKnown)
     {
         this.shared = shared;
@@ -81,10 +80,18 @@ final class MachineRegistry implements Agent
         file = config.directory().resolve(FILE);
         files = new MachineFiles(driver, config.self().name());
         driverDirectory = driver.toFile();
-        markets = config.markets().stream().map(MarketDefinition::name).collect(Collectors.toSet());
+        this.isMarket = isMarket;
         polledNs = clock.nanoTime() - INTERVAL_NS;
+        declare(config);
+    }
+
+    /** Adds the state machines that a configuration names. Once this agent runs, only its thread may call this. */
+    void declare(final NodeConfig config)
+    {
+        dueScans = SCANS_PER_CHANGE;
         final int nodeId = config.self().id();
         config.markets().stream().filter((market) -> config.stateMachines().containsKey(market.name()))
+            .filter((market) -> isMarket.test(market.name()))
             .forEach((market) -> declared.put(market.name(), new KnownMachine(market.name(),
                 config.stateMachines().get(market.name()), nodeId == market.ownerNodeId() || nodeId == market.standbyNodeId())));
     }
@@ -96,7 +103,7 @@ final class MachineRegistry implements Agent
         {
             final List<KnownMachine> stored = KnownMachine.read(file);
             storedText = KnownMachine.format(stored);
-            stored.stream().filter((machine) -> markets.contains(machine.market()))
+            stored.stream().filter((machine) -> isMarket.test(machine.market()))
                 .forEach((machine) -> learned.put(machine.market(), machine));
         }
         catch (final IOException ex)
@@ -162,7 +169,7 @@ final class MachineRegistry implements Agent
         final Map<String, Readiness> readiness = new HashMap<>();
         for (final ReplicaStatus status : ReplicaStatus.in(files.driverDirectory()))
         {
-            if (markets.contains(status.market()) && status.name().equals(files.replicaName(status.market())))
+            if (isMarket.test(status.market()) && status.name().equals(files.replicaName(status.market())))
             {
                 readiness.put(status.market(), observe(new ObservedReplica(status), nowNs));
             }
@@ -187,7 +194,7 @@ final class MachineRegistry implements Agent
             (null != sinceNs && (nowNs - sinceNs >= REQUIRED_AFTER_NS || shared.isPaired(MarketId.of(market))));
         final Path named = files.outputMarket(market);
         final String outputMarket = Files.isRegularFile(named) ? Files.readString(named) : known.outputMarket();
-        learned.put(market, new KnownMachine(market, markets.contains(outputMarket) ? outputMarket : "", isRequired));
+        learned.put(market, new KnownMachine(market, isMarket.test(outputMarket) ? outputMarket : "", isRequired));
         if (!isRequired && !declared.containsKey(market) && ObservedReplica.State.STOPPED == replica.state() &&
             status.silentNs() >= FORGOTTEN_AFTER_NS && ReplicaStatus.forget(files.driverDirectory(), status.name()))
         {

@@ -4,28 +4,28 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.PlaceholderSnapshot;
 import io.belay.journal.StoredSnapshot;
-import io.belay.node.NodeConfig;
 import io.belay.node.internal.TaskProblem;
-import io.belay.replication.MarketDefinition;
 
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /** Names a market that could not get a new standby, because it has deleted frames and no snapshot. */
 final class MissingSnapshotProbe implements TaskMonitor.Probe
 {
     private final ChronicleJournal journal;
-    private final Map<Long, String> replicated;
+    private final Map<Long, String> replicated = new ConcurrentHashMap<>();
     private final Set<Long> withSnapshot = ConcurrentHashMap.newKeySet();
 
-    MissingSnapshotProbe(final ChronicleJournal journal, final NodeConfig config)
+    MissingSnapshotProbe(final ChronicleJournal journal)
     {
         this.journal = journal;
-        replicated = config.markets().stream()
-            .filter((market) -> 2 == market.w() && !config.plainStreams().contains(market.name()))
-            .collect(Collectors.toConcurrentMap(MarketDefinition::marketId, MarketDefinition::name, (first, second) -> first));
+    }
+
+    /** Adds a market that has a standby, and is not a plain stream. */
+    void add(final long marketId, final String name)
+    {
+        replicated.put(marketId, name);
     }
 
     /** Stops watching a market whose standby needs no snapshot. */

@@ -1,12 +1,5 @@
 package io.belay.node.runtime;
 
-import java.io.IOException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
-import java.security.SecureRandom;
-import java.util.HashMap;
-import java.util.Map;
-
 import io.aeron.exceptions.RegistrationException;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.node.NodeConfig;
@@ -17,7 +10,6 @@ import io.belay.node.config.Endpoint;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.ReplicationStreams;
 import io.belay.replication.internal.follower.FollowerStreams;
-import io.belay.replication.internal.repair.RepairAgent;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
@@ -34,6 +26,13 @@ import io.belay.wake.Sleeper;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+
+import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Opens a node's Aeron streams, and defines their channels and stream ids.
@@ -71,12 +70,12 @@ public final class NodeStreams implements ReplicationStreams, FollowerStreams, A
     private final Streams snapshotStreams;
     private final Streams repairStreams;
     private final Streams feedStreams;
-    private final NodeConfig config;
     private final int mtuBytes;
     private final ErrorHandler errorHandler;
     private final Map<Endpoint, HostLookup> hosts = new HashMap<>();
     private final Map<String, String> unconnectedChannels = new HashMap<>();
     private final Map<Integer, Integer> walSessionIds = new HashMap<>();
+    private volatile NodeConfig config;
     private InboundStream remoteAppends;
 
     NodeStreams(
@@ -114,6 +113,16 @@ public final class NodeStreams implements ReplicationStreams, FollowerStreams, A
     int appendStreamId()
     {
         return APPEND_STREAM_BASE + config.self().id();
+    }
+
+    /** Uses the addresses of another configuration for the streams that are opened from now on. */
+    void onReloaded(final NodeConfig next)
+    {
+        config.nodes().values().stream().map(NodeAddress::forPeers)
+            .filter((old) -> next.nodes().values().stream().map(NodeAddress::forPeers).noneMatch(old::equals))
+            .forEach((old) -> CloseHelper.close(hosts.remove(old)));
+        config = next;
+        next.nodes().values().forEach((node) -> hosts.computeIfAbsent(node.forPeers(), (at) -> new HostLookup(at, errorHandler)));
     }
 
     private NodeAddress peerOf(final int nodeId)
@@ -362,18 +371,16 @@ public final class NodeStreams implements ReplicationStreams, FollowerStreams, A
         return fromPeers(journalStreams, FOLLOWER_ENTRIES_STREAM_ID, SourceListener.NONE);
     }
 
-    /** Connects the repair agent to those of all other nodes. */
-    void connect(final RepairAgent agent)
+    InboundStream repairsFromOthers()
     {
-        agent.inbound(fromPeers(repairStreams, REPAIR_STREAM_ID, SourceListener.NONE));
-        for (final NodeAddress peer : config.nodes().values())
-        {
-            if (peer.id() != config.self().id())
-            {
-                final String channel = repairChannel(peer.endpoint(), config);
-                agent.addPeer(peer.id(), openToPeer(repairStreams, peer, channel, REPAIR_STREAM_ID));
-            }
-        }
+        return fromPeers(repairStreams, REPAIR_STREAM_ID, SourceListener.NONE);
+    }
+
+    OutboundStream repairs(final int nodeId)
+    {
+        final NodeAddress peer = peerOf(nodeId);
+
+        return openToPeer(repairStreams, peer, repairChannel(peer.endpoint(), config), REPAIR_STREAM_ID);
     }
 
     @Override

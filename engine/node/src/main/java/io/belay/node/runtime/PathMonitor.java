@@ -1,10 +1,5 @@
 package io.belay.node.runtime;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-
 import io.aeron.Aeron;
 import io.belay.node.NodeConfig;
 import io.belay.replication.OwnerAgent;
@@ -17,7 +12,16 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import static java.lang.System.Logger.Level.WARNING;
+import static java.util.function.Function.identity;
 
 /**
  * Tests whether the paths to the other nodes carry this node's full datagrams. Heartbeats are small, so a path that drops only
@@ -38,7 +42,8 @@ final class PathMonitor implements Agent
     private final System.Logger log;
     private final NodeGauges gauges;
     private final NanoClock clock;
-    private final Peer[] peers;
+    private final AtomicReference<NodeConfig> reloaded = new AtomicReference<>();
+    private Peer[] peers = {};
     private volatile String problem;
 
     private static final class Peer
@@ -74,16 +79,34 @@ final class PathMonitor implements Agent
         this.log = log;
         this.gauges = gauges;
         this.clock = clock;
-        peers = config.nodes().values().stream()
+        setPeers(config);
+    }
+
+    private static Stream<NodeConfig.NodeAddress> remoteNodes(final NodeConfig config)
+    {
+        return config.nodes().values().stream()
             .filter((node) -> node.id() != config.self().id() && !DatagramSize.isLoopback(node.endpoint()))
-            .filter((node) -> HostAddress.isEndpoint(node.endpoint()))
-            .map((node) -> new Peer(node, clock.nanoTime())).toArray(Peer[]::new);
+            .filter((node) -> HostAddress.isEndpoint(node.endpoint()));
+    }
+
+    /** Thread-safe. */
+    void onReloaded(final NodeConfig config)
+    {
+        reloaded.set(config);
+    }
+
+    private void setPeers(final NodeConfig config)
+    {
+        final Map<NodeConfig.NodeAddress, Peer> old = Stream.of(peers).collect(Collectors.toMap((peer) -> peer.node, identity()));
+        peers = remoteNodes(config).map((node) -> old.containsKey(node) ? old.remove(node) : new Peer(node, clock.nanoTime()))
+            .toArray(Peer[]::new);
+        old.values().forEach((peer) -> CloseHelper.close(peer.probe));
         publish();
     }
 
-    boolean hasPeers()
+    static boolean hasPeers(final NodeConfig config)
     {
-        return peers.length > 0;
+        return remoteNodes(config).findAny().isPresent();
     }
 
     /** Describes the paths that drop large datagrams, or returns null if none is known to. Thread-safe. */
@@ -95,6 +118,11 @@ final class PathMonitor implements Agent
     @Override
     public int doWork()
     {
+        if (null != reloaded.get())
+        {
+            setPeers(reloaded.getAndSet(null));
+        }
+
         final long nowNs = clock.nanoTime();
         for (final Peer peer : peers)
         {

@@ -5,8 +5,8 @@ import io.belay.wake.ForwardingAgent;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -30,7 +30,7 @@ final class TaskMonitor implements Agent
     private final NanoClock clock;
     private final Consumer<List<TaskProblem>> publisher;
     private final System.Logger log;
-    private final List<Task> tasks = new ArrayList<>();
+    private final List<Task> tasks = new CopyOnWriteArrayList<>();
     private volatile List<TaskProblem> problems = List.of();
 
     /** Examines one task. */

@@ -36,7 +36,7 @@ class FollowerRetentionAgentTest
         {
             journal.retainFrom(Long.MAX_VALUE);
             final FollowerRetentionAgent agent =
-                new FollowerRetentionAgent(node, journal, (nodeId) -> neededSequence, () -> nowNs);
+                new FollowerRetentionAgent(() -> node, journal, (nodeId) -> neededSequence, () -> nowNs);
             fill(journal, agent, KEPT_FILES / 2);
             assertEquals(1, journal.cycles().get(0).firstSequence());
 

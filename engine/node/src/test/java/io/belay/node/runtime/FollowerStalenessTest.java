@@ -13,7 +13,7 @@ class FollowerStalenessTest
     private static final long LAG_MAX = 10;
 
     private final FollowerProgress progress = new FollowerProgress();
-    private final FollowerStaleness staleness = new FollowerStaleness(progress, LAG_MAX);
+    private final FollowerStaleness staleness = new FollowerStaleness(progress, () -> LAG_MAX);
 
     private boolean isStaleAfterResponse(final long committedPosition, final long durablePosition, final long nowNs)
     {

@@ -328,7 +328,14 @@ public final class ClientSessions
 
     void forgetMarket(final long marketId)
     {
-        byId.values().forEach((session) -> session.forgetMarket(marketId));
+        for (final ClientSession session : byId.values())
+        {
+            if (session.knowsClosedMarkets && ClientSession.NOT_OPENED != session.incarnation(marketId))
+            {
+                publisher.noMarket(session, RefusalCode.UNKNOWN_MARKET, 0, marketId); // If this is lost, its next append says so.
+            }
+            session.forgetMarket(marketId);
+        }
     }
 
     int windowMax()

@@ -96,7 +96,7 @@ public final class FollowerReport
     }
 
     /** Returns the time after which a report is outdated. */
-    public long timing.timeoutNs()()
+    public long timeoutNs()
     {
         return timing.timeoutNs();
     }

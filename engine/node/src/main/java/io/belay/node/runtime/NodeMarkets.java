@@ -1,0 +1,292 @@
+package io.belay.node.runtime;
+
+import io.belay.journal.Markets;
+import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.ConfigException;
+import io.belay.node.MarketSettings;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeRefusedException;
+import io.belay.replication.MarketDefinition;
+import io.belay.replication.internal.markets.MarketHost;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.Agent;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The control thread's agent. It keeps the running markets equal to the configured and created ones, less the deleted ones. */
+final class NodeMarkets implements MarketHost, Agent
+{
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Supplier<NodeConfig> config;
+    private final StoredMarketList stored;
+    private final MarketWiring wiring;
+    private final Path driverDirectory;
+    private final LongConsumer onDeleted;
+    private final Runnable onChanged;
+    /** The names of the markets that could not be started yet, by id. */
+    private final Map<Long, String> waiting = new LinkedHashMap<>();
+    private long retriedNs = System.nanoTime();
+    private volatile int freeCount;
+    private volatile String problem;
+
+    /**
+     * Creates the agent, without markets.
+     *
+     * @param onDeleted receives the id of each deleted market, once no agent has it.
+     * @param onChanged runs after markets have been started or redefined.
+     */
+    NodeMarkets(
+        final Supplier<NodeConfig> config,
+        final StoredMarketList stored,
+        final MarketWiring wiring,
+        final Path driverDirectory,
+        final LongConsumer onDeleted,
+        final Runnable onChanged)
+    {
+        this.config = config;
+        this.stored = stored;
+        this.wiring = wiring;
+        this.driverDirectory = driverDirectory;
+        this.onDeleted = onDeleted;
+        this.onChanged = onChanged;
+    }
+
+    /** Starts all markets during the node's setup. */
+    void startAll(final Markets histories)
+    {
+        stored.lastDeletedIds().forEach(onDeleted::accept);
+        stored.names(config.get()).forEach((marketId, name) ->
+        {
+            final MarketDefinition definition = stored.definitionOf(config.get(), name);
+            requireStandby(definition.keptAs(histories.get(marketId)));
+            start(definition, false);
+        });
+        freeCount = wiring.freeCount();
+    }
+
+    /** Another node's market may name a removed node, because a spare does not learn of new replicas. */
+    private void requireStandby(final MarketDefinition market)
+    {
+        final Map<String, NodeConfig.NodeAddress> nodes = config.get().nodes();
+        final int standbyId = market.standbyNodeId();
+        if (config.get().self().id() == market.ownerNodeId() && 0 != standbyId &&
+            nodes.values().stream().noneMatch((node) -> node.id() == standbyId))
+        {
+            throw new ConfigException("the journal names node id " + standbyId + " as a standby, but no belay.node.<name>.id " +
+                "has that value; the configured nodes are " + String.join(", ", nodes.keySet()));
+        }
+    }
+
+    private void start(final MarketDefinition definition, final boolean isRunning)
+    {
+        wiring.add(definition, config.get(), isRunning);
+        final MarketRecord known = stored.list().get(definition.marketId());
+        if (null != known && !known.isOpen())
+        {
+            wiring.onClosed(known, isRunning);
+        }
+    }
+
+    @Override
+    public void store(final List<MarketRecord> records) throws IOException
+    {
+        stored.file().append(records);
+    }
+
+    @Override
+    public void apply(final List<MarketRecord> records)
+    {
+        for (final MarketRecord changed : records)
+        {
+            final boolean isRunning = null != wiring.get(changed.marketId());
+            if (changed.isDeleted())
+            {
+                remove(changed.marketId());
+            }
+            else if (isRunning && !changed.isOpen())
+            {
+                wiring.onClosed(changed, true);
+            }
+            else if (!isRunning && changed.hasPlacement())
+            {
+                waiting.put(changed.marketId(), changed.name());
+            }
+        }
+        startWaiting();
+    }
+
+    private void remove(final long marketId)
+    {
+        waiting.remove(marketId);
+        if (null != wiring.get(marketId))
+        {
+            wiring.remove(marketId, () ->
+            {
+                onDeleted.accept(marketId);
+                freeCount = wiring.freeCount();
+            });
+        }
+    }
+
+    private void startWaiting()
+    {
+        String firstProblem = null;
+        for (final Iterator<String> names = waiting.values().iterator(); names.hasNext();)
+        {
+            final String name = names.next();
+            final String reason = tryToStart(name);
+            if (null == reason)
+            {
+                names.remove();
+            }
+            else if (null == firstProblem)
+            {
+                firstProblem = "market " + name + " does not run on this node: " + reason;
+            }
+        }
+        problem = firstProblem;
+        freeCount = wiring.freeCount();
+        onChanged.run();
+    }
+
+    private String tryToStart(final String name)
+    {
+        if (0 == wiring.freeCount())
+        {
+            return "there is no space for it; delete markets, or raise " + MarketSettings.MAX_KEY + " and restart the node";
+        }
+
+        try
+        {
+            final MarketDefinition definition = stored.definitionOf(config.get(), name);
+            requireStandby(definition);
+            start(definition, true);
+
+            return null;
+        }
+        catch (final ConfigException | NodeRefusedException | UncheckedIOException ex)
+        {
+            return ex.getMessage();
+        }
+    }
+
+    /** Throws {@link ConfigException} if the markets of a configuration cannot run beside the current ones. */
+    void checkReload(final NodeConfig next)
+    {
+        final Map<Long, String> names = stored.names(next);
+        for (final MarketDefinition market : next.markets())
+        {
+            final String known = names.getOrDefault(market.marketId(), market.name());
+            if (!known.equals(market.name()))
+            {
+                throw new ConfigException("market '" + market.name() + "' has the same id as '" + known + "': rename it");
+            }
+        }
+
+        final Set<String> added = next.markets().stream().map(MarketDefinition::name).collect(Collectors.toSet());
+        config.get().markets().forEach((market) -> added.remove(market.name()));
+        added.stream().filter((name) -> stored.list().isDeleted(MarketId.of(name))).findFirst().ifPresent((name) ->
+        {
+            throw new ConfigException("market '" + name + "' has been deleted, and a name is never reused: add a suffix");
+        });
+        final long count = added.stream().filter((name) -> null == wiring.get(MarketId.of(name))).count();
+        if (count > wiring.freeCount())
+        {
+            throw new ConfigException("the node has space for " + wiring.freeCount() + " more markets, but needs " + count +
+                ": delete markets, or raise " + MarketSettings.MAX_KEY + " and restart it");
+        }
+        wiring.all().forEach((market) -> requireSamePolicy(market, next));
+    }
+
+    private void requireSamePolicy(final HostedMarket market, final NodeConfig next)
+    {
+        final MarketDefinition old = market.definition();
+        final MarketDefinition changed = stored.definitionOf(next, old.name());
+        if (!policyOf(old).equals(policyOf(changed)) || market.isPlainStream() != next.marketSettings().isPlainStream(old.name()))
+        {
+            throw new ConfigException("the running market '" + old.name() + "' would get another W, failover policy or kind " +
+                "of snapshots: restart the node for that, or use a prefix that only new markets have");
+        }
+
+        if (!Objects.equals(config.get().firstShards().get(old.name()), next.firstShards().get(old.name())))
+        {
+            throw new ConfigException("the running market '" + old.name() + "' would become a shard: restart the node for that");
+        }
+    }
+
+    private static List<Number> policyOf(final MarketDefinition market)
+    {
+        return List.of(market.w(), market.wMin(), market.degradeAfterNs(), market.failoverAfterNs(), market.replaceAfterNs());
+    }
+
+    /** Applies a configuration that has passed {@link #checkReload}, and is now the current one. */
+    void onReloaded()
+    {
+        stored.names(config.get()).forEach((marketId, name) ->
+        {
+            if (null == wiring.get(marketId))
+            {
+                waiting.put(marketId, name);
+            }
+            else
+            {
+                wiring.redefine(stored.definitionOf(config.get(), name));
+            }
+        });
+        startWaiting();
+    }
+
+    @Override
+    public int freeCount()
+    {
+        return freeCount;
+    }
+
+    @Override
+    public String describeUse(final Map<Long, Long> lastTxids, final boolean isOwner)
+    {
+        final NodeConfig node = config.get();
+        final String reader =
+            new ReaderNeeds(driverDirectory, node.self().id(), node.self().name(), wiring::nameOf).reason(lastTxids);
+
+        return null != reader || !isOwner ? reader :
+            new BackupNeeds(node.directory(), node.hasColdTier()).refusal(lastTxids, wiring::nameOf);
+    }
+
+    /** Returns why a market of the list does not run here, or null. Thread-safe. */
+    String problem()
+    {
+        return problem;
+    }
+
+    @Override
+    public int doWork()
+    {
+        if (System.nanoTime() - retriedNs >= RETRY_NS)
+        {
+            retriedNs = System.nanoTime();
+            startWaiting();
+        }
+
+        return 0;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "belay-markets";
+    }
+}

@@ -1,0 +1,162 @@
+package io.belay.node.runtime;
+
+import io.aeron.Aeron;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.NodeConfig.NodeAddress;
+import io.belay.replication.Replication;
+import io.belay.replication.internal.repair.RepairAgent;
+import io.belay.replication.log.Notice;
+import io.belay.support.file.DurableFiles;
+import io.belay.transport.RemoteNode;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Adds, moves and removes the other nodes of a running node. It runs during setup or on the control thread. */
+final class NodePeers implements AutoCloseable
+{
+    /** Has the id and the name of every node that this one has known. Epochs contain the id, so it must never be reused. */
+    private static final String FILE = "node-names";
+
+    private final Replication replication;
+    private final NodeStreams streams;
+    private final RepairAgent repairs;
+    private final MarketStatus status;
+    private final Aeron aeron;
+    private final ErrorHandler errors;
+    private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
+    private final Map<Integer, String> formerNames = new TreeMap<>();
+    private NodeConfig config;
+    private boolean isConnecting;
+
+    NodePeers(
+        final NodeConfig config,
+        final Replication replication,
+        final NodeStreams streams,
+        final RepairAgent repairs,
+        final MarketStatus status,
+        final Aeron aeron,
+        final ErrorHandler errors)
+    {
+        this.config = config;
+        this.replication = replication;
+        this.streams = streams;
+        this.repairs = repairs;
+        this.status = status;
+        this.aeron = aeron;
+        this.errors = errors;
+        repairs.inbound(streams.repairsFromOthers());
+        config.nodes().values().stream().filter((node) -> node.id() != config.self().id())
+            .forEach((node) -> replication.connectRepair(repairs, node.id(), streams::repairs));
+        storeNames();
+    }
+
+    private void storeNames()
+    {
+        final Path file = config.directory().resolve(FILE);
+        config.nodes().values().forEach((node) -> formerNames.put(node.id(), node.name()));
+        try
+        {
+            final String stored = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+            stored.lines().filter((line) -> line.matches("\\d{1,5} \\S+")).map((line) -> line.split(" ", -1))
+                .forEach((fields) -> formerNames.putIfAbsent(Integer.valueOf(fields[0]), fields[1]));
+            final String text = formerNames.entrySet().stream().map((each) -> each.getKey() + " " + each.getValue() + "\n")
+                .collect(Collectors.joining());
+            if (!text.equals(stored))
+            {
+                DurableFiles.replace(file, ".new", text.getBytes(StandardCharsets.ISO_8859_1));
+            }
+        }
+        catch (final IOException ex)
+        {
+            errors.onError(new Notice(file + " cannot be updated, so a reload may not notice a reused node id: " + ex));
+        }
+    }
+
+    /** Publishes the client addresses of the nodes, so that clients know them by the time they discover this node. */
+    void publishClientAddresses()
+    {
+        clientAddresses.keySet().stream().filter((node) -> !config.nodes().containsValue(node))
+            .forEach((node) -> CloseHelper.quietClose(clientAddresses.remove(node)));
+        for (final NodeAddress node : config.nodes().values())
+        {
+            if (!node.clients().isEmpty() && !clientAddresses.containsKey(node))
+            {
+                final RemoteNode address = new RemoteNode(node.name(), node.clients());
+                clientAddresses.put(node, node.id() == config.self().id() ? address.publishOwn(aeron) : address.publish(aeron));
+            }
+        }
+    }
+
+    /** Throws {@link ConfigException} if the nodes of a configuration cannot replace the current ones. */
+    void check(final NodeConfig next)
+    {
+        if (isConnecting)
+        {
+            throw new ConfigException("an earlier reload could not open the streams to a node: restart this node");
+        }
+
+        for (final NodeAddress node : next.nodes().values())
+        {
+            if (!node.name().equals(formerNames.getOrDefault(node.id(), node.name())))
+            {
+                throw new ConfigException("belay.node." + node.name() + ".id=" + node.id() + " was the id of node " +
+                    formerNames.get(node.id()) + ", and an id is never reused: choose another");
+            }
+        }
+
+        for (final NodeAddress node : removedBy(next))
+        {
+            replication.findMarketOf(node.id()).orTimeout(10, TimeUnit.SECONDS).join().ifPresent((market) ->
+            {
+                throw new ConfigException("node " + node.name() + " is missing, but is a replica of market " + market +
+                    ": move that with 'belay handover', 'belay promote' or 'belay assign' before you remove the node");
+            });
+        }
+    }
+
+    private List<NodeAddress> removedBy(final NodeConfig next)
+    {
+        return config.nodes().values().stream().filter((node) -> !next.nodes().containsKey(node.name())).toList();
+    }
+
+    void apply(final NodeConfig next)
+    {
+        isConnecting = true;
+        streams.onReloaded(next);
+        status.table.setNodes(MarketStatus.namesOf(next), MarketStatus.sitesOf(next));
+        replication.tasks().owner().execute(() -> status.events.nodeNames(MarketStatus.namesOf(next)));
+        removedBy(next).forEach((node) -> replication.removeNode(node.id()));
+        for (final NodeAddress node : next.nodes().values())
+        {
+            final NodeAddress old = config.nodes().get(node.name());
+            if ((null == old || !old.endpoint().equals(node.endpoint())) &&
+                replication.connectNode(node.id(), node.name(), node.site()))
+            {
+                replication.connectRepair(repairs, node.id(), streams::repairs);
+                replication.tasks().journal().execute(() -> status.ownerLiveness.add(node.id(), node.name()));
+            }
+        }
+        config = next;
+        isConnecting = false;
+        storeNames();
+        publishClientAddresses();
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(clientAddresses.values());
+    }
+}
