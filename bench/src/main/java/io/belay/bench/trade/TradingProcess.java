@@ -313,7 +313,7 @@ final class TradingProcess implements OutcomeHandler
         return switch (outcome.code())
         {
             case TOO_OLD, OTHER_CONTENT, CLIENT_REPLACED, CLIENT_FORGOTTEN, BAD_REQUEST, FRAME_TOO_LONG,
-                UNKNOWN_MARKET -> AppendState.DISOWNED;
+                UNKNOWN_MARKET, MARKET_CLOSED -> AppendState.DISOWNED;
             default -> outcome.isRefused() && !wasRetried ? AppendState.REFUSED : AppendState.UNKNOWN;
         };
     }

@@ -94,7 +94,7 @@ class ConfigReloadTest
         cluster.withGamma().with("belay.market.followers", GAMMA);
         reload(ALPHA, BETA);
         cluster.start(GAMMA);
-        Await.until("the new node follows", () -> 1 == cluster.node(GAMMA).market(BTC).durableTxid());
+        Await.until("the new node follows", () -> 1 == cluster.node(GAMMA).market(BTC).committedTxid());
 
         cluster.with("belay.market.standby", GAMMA).with("belay.market.followers", "none");
         cluster.common().keySet().removeIf((key) -> key.toString().startsWith("belay.node.beta."));

@@ -168,7 +168,7 @@ class MarketListTest
         done(alpha.createMarkets(List.of(CALL), TIMEOUT_NS));
         append(ALPHA, CALL);
         awaitMarkets(GAMMA, BTC, CALL);
-        Await.until("the follower has the frame", () -> 1 == cluster.node(GAMMA).market(CALL).durableTxid());
+        Await.until("the follower has the frame", () -> 1 == cluster.node(GAMMA).market(CALL).committedTxid());
         cluster.node(GAMMA).crash();
 
         done(alpha.createMarkets(List.of(PUT, "OPT-3"), TIMEOUT_NS));

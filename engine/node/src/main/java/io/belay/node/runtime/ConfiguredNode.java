@@ -206,7 +206,7 @@ public record ConfiguredNode(Settings settings, NodeConfig config)
             "owner", nameOf(market.ownerNodeId()),
             "standby", nameOf(market.standbyNodeId()),
             "w", Integer.toString(market.w()),
-            "snapshots", config.plainStreams().contains(market.name()) ? "NONE" : "APPLICATION",
+            "snapshots", config.marketSettings().isPlainStream(market.name()) ? "NONE" : "APPLICATION",
             NodeConfig.STANDBY_LOST, hasStandby ? lost.name() : "",
             NodeConfig.DEGRADE_AFTER, market.degrades() ? Durations.text(market.degradeAfterNs()) : "",
             NodeConfig.FAILOVER_AFTER, hasStandby ? Durations.text(market.failoverAfterNs()) : "",

@@ -83,20 +83,6 @@ final class MarketGauges
     private volatile boolean isNotReplicated;
     private volatile boolean isFollowing;
 
-    MarketGauges(
-        final MarketTable table,
-        final MarketRoles roles,
-        final int marketCount,
-        final int nodeId,
-        final OwnerView owner,
-        final ReplicaView replica,
-        final SecondTimer second,
-        final FollowerReportGauges.Listener listener)
-    {
-        this(table.add(roles.effective().marketId(), roles.effective().name()), roles, () -> marketCount, nodeId,
-            new Replication.Views(owner, replica), second, listener, false);
-    }
-
     /**
      * Publishes the row.
      *

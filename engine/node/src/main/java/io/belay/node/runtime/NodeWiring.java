@@ -32,6 +32,7 @@ import io.belay.node.status.NodeMarkFile;
 import io.belay.node.status.NodeTotals;
 import io.belay.node.status.ReaderRetentionFile;
 import io.belay.node.status.ReplicaListCache;
+import io.belay.node.status.StatusFileMapper;
 import io.belay.replication.JournalFrameSink;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerAgent;
@@ -66,6 +67,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -145,7 +147,7 @@ public final class NodeWiring implements AutoCloseable
         final NodeErrors errors,
         final NodeFailureHandler failures)
     {
-        config.checkDefaultStreams();
+        config.checkDefaultStreams(stored.names(config).values());
         this.config = config;
         this.instance = instance;
         this.stored = stored;
@@ -163,8 +165,7 @@ public final class NodeWiring implements AutoCloseable
         reportRequests = streams.reportRequests();
         final Path driverDirectory = Path.of(aeronStreams.directoryName());
         marketsMax = Math.max(config.marketSettings().marketsMax(), stored.names(config).size());
-        live = LiveLogWriter.create(LiveLogWriter.file(driverDirectory, config.self().id()), config.self().id(),
-            config.self().name(), instance, config.journal().directory(), marketsMax);
+        live = liveLog(LiveLogWriter.file(driverDirectory, config.self().id()));
         sink = new JournalFrameSink(journal, live);
         final ClockGuard wallClock = new ClockGuard(SystemEpochClock.INSTANCE, nanoClock, config.nodes().size() > 1);
         replication = new Replication(
@@ -184,6 +185,20 @@ public final class NodeWiring implements AutoCloseable
             // Without an age limit, the rare renewals still let a standby's readers pass the last entries of an idle market.
             final long ageMs = 0 == config.retentionAgeMs() ? Long.MAX_VALUE : config.retentionAgeMs();
             replication.tasks().owner().execute(() -> replication.owner().ceilingRenewalTimer().renewAllForAgeLimit(ageMs));
+        }
+    }
+
+    /** Creates the shared-memory log from which local readers receive entries. */
+    private LiveLogWriter liveLog(final Path file)
+    {
+        try
+        {
+            return LiveLogWriter.create(
+                file, config.self().id(), config.self().name(), instance, config.journal().directory(), marketsMax);
+        }
+        catch (final IOException ex)
+        {
+            throw StatusFileMapper.refusal(file.toFile(), ex);
         }
     }
 

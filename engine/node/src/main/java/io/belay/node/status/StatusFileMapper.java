@@ -23,9 +23,13 @@ public final class StatusFileMapper
         }
         catch (final IOException ex)
         {
-            throw new NodeRefusedException(
-                NodeFailure.Kind.NOT_USABLE, file + " cannot be written: " + ex + ". Free some space, or check the permissions",
-                    ex);
+            throw refusal(file, ex);
         }
+    }
+
+    public static NodeRefusedException refusal(final File file, final IOException cause)
+    {
+        return new NodeRefusedException(NodeFailure.Kind.NOT_USABLE,
+            file + " cannot be written: " + cause + ". Free some space, or check the permissions", cause);
     }
 }
