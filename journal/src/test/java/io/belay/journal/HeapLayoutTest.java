@@ -47,4 +47,18 @@ class HeapLayoutTest
         System.gc();
         assertTrue(replaced.refersTo(null));
     }
+
+    @Test
+    void shouldRefreshOnlyTheMarketsThatRemain()
+    {
+        final List<Integer> listed = new ArrayList<>();
+        final List<HeapLayout.Source> sources =
+            IntStream.range(0, 3).<HeapLayout.Source>mapToObj((market) -> (list) -> listed.add(market)).toList();
+        sources.forEach(layout::add);
+        IntStream.of(0, 0, 2).mapToObj(sources::get).forEach(layout::remove);
+        listed.clear();
+        layout.refresh();
+
+        assertEquals(List.of(1), listed);
+    }
 }

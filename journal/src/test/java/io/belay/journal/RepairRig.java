@@ -1,24 +1,5 @@
 package io.belay.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.KernelDisk;
 import io.belay.journal.internal.Damage;
@@ -36,6 +17,26 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 /** A journal of three markets with several sealed files, a scrubber, and a peer that has all live entries. */
 final class RepairRig implements AutoCloseable
 {
@@ -49,6 +50,8 @@ final class RepairRig implements AutoCloseable
     ChronicleJournal journal;
     FileSnapshotStore snapshots;
     Scrubber scrubber;
+    /** Takes effect at the next restart. */
+    LongPredicate isDeleted;
     long nowMs = WalEntries.START_MS;
     private final Set<Integer> absentAtPeer = new HashSet<>();
     private final Random random = new Random(1);
@@ -67,8 +70,10 @@ final class RepairRig implements AutoCloseable
 
     void open(final JournalConfig with, final Disk disk)
     {
-        journal = ChronicleJournal.open(with, () -> nowMs, JournalListener.NONE, disk);
-        snapshots = FileSnapshotStore.open(new SnapshotConfig(directory.resolve("snapshots"), 2, 0), (error) -> {});
+        journal = null == isDeleted ? ChronicleJournal.open(with, () -> nowMs, JournalListener.NONE, disk) :
+            ChronicleJournal.open(with, () -> nowMs, JournalListener.NONE, isDeleted);
+        snapshots = FileSnapshotStore.open(new SnapshotConfig(directory.resolve("snapshots"), 2, 0), (error) -> {},
+            (marketId) -> null != isDeleted && isDeleted.test(marketId));
         scrubber = new Scrubber(journal, snapshots, directory, WEEK_MS, () -> nowMs, new ScrubListener()
         {
             @Override

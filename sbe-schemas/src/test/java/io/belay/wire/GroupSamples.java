@@ -8,6 +8,8 @@ import io.belay.sbe.group.FileReportEncoder;
 import io.belay.sbe.group.GroupFilesEncoder;
 import io.belay.sbe.group.GroupStateEncoder;
 import io.belay.sbe.group.MarkEncoder;
+import io.belay.sbe.group.MarketRemovalEncoder;
+import io.belay.sbe.group.MarketRemovedEncoder;
 import io.belay.sbe.group.MemberAppliedEncoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
 import io.belay.sbe.group.NodeRemovalEncoder;
@@ -50,6 +52,8 @@ final class GroupSamples
         samples.add("group/StatePart", this::statePart);
         samples.add("group/StateSecrets", this::stateSecrets);
         samples.add("group/GroupFiles", this::groupFiles);
+        samples.add("group/MarketRemoval", this::marketRemoval);
+        samples.add("group/MarketRemoved", this::marketRemoved);
     }
 
     private int rightRequest(final MutableDirectBuffer buffer)
@@ -187,5 +191,18 @@ final class GroupSamples
         encoder.putNames(names, 0, names.length);
 
         return HEADER_LENGTH + encoder.encodedLength();
+    }
+
+    private int marketRemoval(final MutableDirectBuffer buffer)
+    {
+        final MarketRemovalEncoder encoder = new MarketRemovalEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(1).marketsCount(2).next().marketId(2).next().marketId(3);
+
+        return encoder.limit();
+    }
+
+    private int marketRemoved(final MutableDirectBuffer buffer)
+    {
+        return new MarketRemovedEncoder().wrapAndApplyHeader(buffer, 0, header).correlationId(1).limit();
     }
 }

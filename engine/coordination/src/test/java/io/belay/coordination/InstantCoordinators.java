@@ -1,14 +1,15 @@
 package io.belay.coordination;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-
 import io.belay.sbe.group.MemberAppliedEncoder;
 import io.belay.sbe.group.MessageHeaderEncoder;
+import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** Stands in for three coordinators. It applies each command immediately, and loses none. */
 final class InstantCoordinators
@@ -17,6 +18,8 @@ final class InstantCoordinators
     final List<byte[]> commands = new ArrayList<>();
     /** The time on the leader's clock. */
     long leaderMs;
+    /** Commands with this template id have no effect and no response, as in a release that does not know them. */
+    int unknownTemplateId;
     private long position;
 
     /** Opens a new connection, as a node's process does when it starts. */
@@ -35,7 +38,10 @@ final class InstantCoordinators
             final byte[] command = new byte[length];
             buffer.getBytes(offset, command);
             commands.add(command);
-            responses.add(apply(command));
+            if (unknownTemplateId != Entry.templateId(buffer, offset))
+            {
+                responses.add(apply(command));
+            }
 
             return true;
         }
