@@ -296,7 +296,7 @@ public final class RepairPlanner
         final PriorityQueue<RepairPlan.Share> open =
             new PriorityQueue<>(Comparator.comparingLong((share) -> share.entries().extent.beforeSequence()));
         later.addAll(lost);
-        long unfilled = 0;
+        long unfilled = -Math.max(0, unlistedEntries); // Fillers take these sequences.
         for (final Gap gap : gaps)
         {
             while (!later.isEmpty() && later.peek().extent.afterSequence() < gap.first)
@@ -321,7 +321,7 @@ public final class RepairPlanner
             unfilled += free;
         }
 
-        if (null == refusal && (unfilled != Math.max(0, unlistedEntries) || !open.isEmpty()))
+        if (null == refusal && (unfilled > 0 || !open.isEmpty()))
         {
             refusal = "the missing positions do not fill the missing sequences exactly. The file has lost " + LOCAL_ENTRY +
                 (null == after ? ", or a market's first or last entry, which only a summary could identify" : "");
