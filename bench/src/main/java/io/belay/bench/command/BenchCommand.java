@@ -1,7 +1,5 @@
 package io.belay.bench.command;
 
-import java.util.concurrent.Callable;
-
 import io.belay.bench.change.ChangesCommand;
 import io.belay.bench.change.RecoveryCommand;
 import io.belay.bench.compare.CompareCommand;
@@ -14,6 +12,7 @@ import io.belay.bench.faults.FaultsCommand;
 import io.belay.bench.files.FilesCommand;
 import io.belay.bench.followers.FollowersCommand;
 import io.belay.bench.kv.KvCommand;
+import io.belay.bench.markets.MarketsCommand;
 import io.belay.bench.redis.RedisCommand;
 import io.belay.bench.report.CheckCommand;
 import io.belay.bench.report.ReportCommand;
@@ -24,6 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+
+import java.util.concurrent.Callable;
 
 /**
  * The {@code belay bench} command, which groups the benchmarks.
@@ -45,6 +46,7 @@ import picocli.CommandLine.Spec;
         RecoveryCommand.class,
         FaultsCommand.class,
         FollowersCommand.class,
+        MarketsCommand.class,
         SiteCommand.class,
         FanoutCommand.class,
         LinksCommand.class,

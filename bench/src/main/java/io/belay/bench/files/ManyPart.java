@@ -1,14 +1,6 @@
 package io.belay.bench.files;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
+import io.belay.bench.process.LiveHeap;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.process.Until;
@@ -19,7 +11,13 @@ import io.belay.bench.run.Part;
 import io.belay.bench.run.PartRecorder;
 import io.belay.files.FilesDirectory;
 import io.belay.support.child.ChildProcess;
-import io.belay.support.child.Jvm;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 import static io.belay.bench.process.LocalCluster.OWNER;
 import static io.belay.bench.process.LocalCluster.STANDBY;
@@ -34,7 +32,6 @@ record ManyPart(int count, int heapMebibytes) implements Part<FilesFixture>
 
     private static final String DIRECTORY = "many";
     private static final int FILES_PER_DIRECTORY = 1000;
-    private static final Pattern TOTAL = Pattern.compile("Total +\\d+ +(\\d+)");
 
     @Override
     public String name()
@@ -74,8 +71,8 @@ record ManyPart(int count, int heapMebibytes) implements Part<FilesFixture>
             notes.figure(FileGoals.MISSING, 1, missing(machines.filesDirectory(STANDBY).resolve(DIRECTORY)), "",
                 "files missing or different at the other node");
             limited.requireAlive(origin, puller);
-            noteHeap(machines, notes, origin);
-            noteHeap(machines, notes, puller);
+            noteHeap(notes, origin);
+            noteHeap(notes, puller);
         }
     }
 
@@ -116,18 +113,10 @@ record ManyPart(int count, int heapMebibytes) implements Part<FilesFixture>
         return missing;
     }
 
-    /** Reports the live heap from a class histogram, which triggers a full GC. Does nothing without a JDK's {@code jcmd}. */
-    private static void noteHeap(final FilesFixture machines, final PartRecorder notes, final ChildProcess process)
-        throws RunException, InterruptedException
+    private static void noteHeap(final PartRecorder notes, final ChildProcess process) throws RunException, InterruptedException
     {
-        final Path jcmd = Path.of(Jvm.JAVA).resolveSibling("jcmd");
-        final Matcher total = TOTAL.matcher(Files.isExecutable(jcmd) ?
-            machines.tool(jcmd.toString(), Long.toString(process.pid()), "GC.class_histogram").lastOutput() : "");
-        if (total.find())
-        {
-            notes.figure("many.heap." + process.name(), 1, Double.parseDouble(total.group(1)) / (1 << 20), "MiB",
-                "heap of " + process.name() + " after a full GC");
-        }
+        LiveHeap.mebibytes(process.pid()).ifPresent((heap) ->
+            notes.figure("many.heap." + process.name(), 1, heap, "MiB", "heap of " + process.name() + " after a full GC"));
     }
 
     @Override

@@ -37,7 +37,7 @@ class QuickOptionTest
     @ParameterizedTest
     @ValueSource(strings = {
         "latency", "throughput", "sweep", "floor", "compare --only belay", "changes", "recovery", "fanout", "links", "files",
-        "kv", "engine", "redis", "watch"})
+        "kv", "engine", "redis", "watch", "markets"})
     @Tag("slow")
     void shouldAnnounceDurationAndKeepQuickEstimateUnderTwoMinutes(final String command) throws IOException
     {
