@@ -31,8 +31,6 @@ final class CounterClients
      * restarting processes.
      */
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** The transient failures: nothing was changed, and the next transaction may succeed. */
-    private static final List<Result> TRANSIENT = List.of(Result.CONFLICT, Result.NO_OWNER, Result.NO_STORE);
 
     private final ClientThreads clients = new ClientThreads("demo-counter");
     private final AtomicLongArray counts = new AtomicLongArray(KEYS.size());
@@ -107,10 +105,11 @@ final class CounterClients
 
     private void requireTransient(final StoreException failure)
     {
-        if (isAbandoned || (Result.UNKNOWN != failure.result() && !TRANSIENT.contains(failure.result())))
+        if (isAbandoned)
         {
             throw failure;
         }
+        TransferClient.requireTransient(failure);
     }
 
     /** Returns the number of transactions on a key that committed, including those confirmed by a resend. */
