@@ -13,9 +13,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /** Sets up both sides of following for the markets that have followers. Only the control thread calls its methods. */
 final class Following
@@ -26,7 +24,6 @@ final class Following
     private final FollowerTiming timing;
     private final FollowerClient client;
     private final FollowerFeedAgent feed;
-    private final Set<Integer> connectedNodeIds = new HashSet<>();
     private long firstSubscription;
 
     /** The parts of a node that following uses. */
@@ -65,7 +62,6 @@ final class Following
         {
             if (memberId != nodeId)
             {
-                connect(memberId);
                 final FollowerReport known = state.followerReport(memberId);
                 reports.add(null == known ? new FollowerReport(memberId, timing, parts.clock.nanoTime()) : known);
             }
@@ -83,12 +79,9 @@ final class Following
             () -> parts.journalAgent.stopFollowing(marketId));
     }
 
-    private void connect(final int memberId)
+    void connect(final int memberId)
     {
-        if (connectedNodeIds.add(memberId))
-        {
-            parts.peers.open(memberId, streams::statusTo, parts.tasks.journal(), client::addPeer);
-            parts.peers.open(memberId, streams::entriesTo, parts.tasks.feed(), (stream) -> feed.addPeer(memberId, stream));
-        }
+        parts.peers.open(memberId, "status", streams::statusTo, parts.tasks.journal(), client::addPeer);
+        parts.peers.open(memberId, "entries", streams::entriesTo, parts.tasks.feed(), (stream) -> feed.addPeer(memberId, stream));
     }
 }

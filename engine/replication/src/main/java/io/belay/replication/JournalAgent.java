@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -216,7 +217,7 @@ public final class JournalAgent implements Agent
     }
 
     /** Opens the local end of a WAL stream on the control thread. Returns the task with which this agent begins to poll it. */
-    Runnable openLocalWal(final int standbyNodeId, final Function<SourceListener, InboundStream> opener)
+    Runnable openLocalWal(final int standbyNodeId, final Executor control, final Function<SourceListener, InboundStream> opener)
     {
         final Inbound inbound = open(opener);
 
@@ -225,7 +226,7 @@ public final class JournalAgent implements Agent
             final Inbound previous = localWals.put(standbyNodeId, inbound);
             if (inbounds.remove(previous))
             {
-                CloseHelper.close(errorHandler, previous.stream);
+                control.execute(() -> CloseHelper.close(errorHandler, previous.stream));
             }
             inbounds.add(inbound);
         };

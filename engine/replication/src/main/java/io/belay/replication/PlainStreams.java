@@ -32,6 +32,7 @@ final class PlainStreams
     private final LongConsumer onStored;
     private final ErrorHandler errorHandler;
     private final List<PlainStream> streams = new ArrayList<>();
+    private boolean isRunning;
 
     private static final class PlainStream
     {
@@ -69,7 +70,10 @@ final class PlainStreams
     void add(final long marketId, final SharedMarketStates.SharedState sharedState)
     {
         streams.add(new PlainStream(marketId, sharedState));
-        guard.retainAllUntilUpdate();
+        if (!isRunning) // Continuous creation would otherwise stop retention.
+        {
+            guard.retainAllUntilUpdate();
+        }
     }
 
     void remove(final long marketId)
@@ -89,6 +93,7 @@ final class PlainStreams
 
     void doWork(final long nowNs)
     {
+        isRunning = true;
         for (int i = 0; i < streams.size(); i++)
         {
             final PlainStream stream = streams.get(i);

@@ -3,8 +3,10 @@ package io.belay.replication;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.support.api.Internal;
 
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Gives a created market the placement in its record. If it followed the settings, a change of the defaults would make a second
@@ -38,9 +40,11 @@ public final class RecordedPlacement
 
         final int standbyNodeId = IntStream.of(listed.standbyNodeId(), configured.standbyNodeId(), configured.ownerNodeId())
             .filter((nodeId) -> nodeId != ownerNodeId && isNode.test(nodeId)).findFirst().orElse(listed.standbyNodeId());
+        final List<Integer> members = !configured.hasFollowers() ? List.of() :
+            Stream.concat(configured.memberNodeIds().stream(), Stream.of(ownerNodeId, standbyNodeId).filter(isNode::test))
+                .distinct().toList();
 
         return new MarketDefinition(configured.name(), configured.marketId(), ownerNodeId, standbyNodeId, 2,
-            configured.degradeAfterNs(), configured.failoverAfterNs(), configured.replaceAfterNs(), configured.memberNodeIds(),
-            configured.wMin());
+            configured.degradeAfterNs(), configured.failoverAfterNs(), configured.replaceAfterNs(), members, configured.wMin());
     }
 }

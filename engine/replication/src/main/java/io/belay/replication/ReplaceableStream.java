@@ -1,6 +1,7 @@
 package io.belay.replication;
 
 import io.belay.transport.OutboundStream;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -15,12 +16,14 @@ final class ReplaceableStream implements OutboundStream
         this.stream = stream;
     }
 
-    /** Closes the current stream, and continues on another with the same limits. */
-    void replace(final OutboundStream next)
+    /** Continues on a stream with the same limits or, with null, as if the node were down. Returns what to close, or null. */
+    OutboundStream replace(final OutboundStream next)
     {
-        close();
-        stream = next;
-        isOpen = true;
+        final OutboundStream previous = isOpen ? stream : null;
+        isOpen = null != next;
+        stream = isOpen ? next : stream;
+
+        return previous;
     }
 
     @Override
@@ -95,14 +98,9 @@ final class ReplaceableStream implements OutboundStream
         return isOpen && stream.isConnected();
     }
 
-    /** Afterwards, the stream behaves as if the node were down. */
     @Override
     public void close()
     {
-        if (isOpen)
-        {
-            isOpen = false;
-            stream.close();
-        }
+        CloseHelper.close(replace(null));
     }
 }

@@ -56,7 +56,7 @@ public final class Replication
     private final OwnerAgent ownerAgent;
     private final List<MarketDefinition> markets = new ArrayList<>();
     private final AgentTasks tasks = new AgentTasks();
-    private final PeerStreams peers = new PeerStreams();
+    private final PeerStreams peers = new PeerStreams(tasks.control());
     private SnapshotAgent snapshotAgent;
     private FollowerStreams followerStreams;
     private Following following;
@@ -186,65 +186,60 @@ public final class Replication
 
     private void link(final int nodeId, final String name)
     {
-        peers.open(nodeId, this::openWal, tasks.owner(), (stream) -> ownerAgent.addLink(nodeId, name, stream));
+        peers.open(nodeId, "WAL", this::openWal, tasks.owner(), (stream) -> ownerAgent.addLink(nodeId, name, stream));
     }
 
     private OutboundStream openWal(final int nodeId)
     {
         final OutboundStream wal = streams.wal(nodeId);
-        tasks.journal().execute(journalAgent.openLocalWal(nodeId, (listener) -> streams.localWal(nodeId, listener)));
+        tasks.journal().execute(
+            journalAgent.openLocalWal(nodeId, tasks.control(), (listener) -> streams.localWal(nodeId, listener)));
 
         return wal;
     }
 
     private void connectAcks(final int nodeId)
     {
-        peers.open(nodeId, streams::acks, tasks.journal(), (stream) -> journalAgent.addAckStream(nodeId, stream));
+        peers.open(nodeId, "acks", streams::acks, tasks.journal(), (stream) -> journalAgent.addAckStream(nodeId, stream));
     }
 
     private void connectPeer(final int nodeId, final String name)
     {
         link(nodeId, name);
-        peers.open(nodeId, streams::peer, tasks.owner(), (stream) -> ownerAgent.addPeer(nodeId, stream));
+        peers.open(nodeId, "peer", streams::peer, tasks.owner(), (stream) -> ownerAgent.addPeer(nodeId, stream));
         if (null != snapshotAgent)
         {
-            peers.open(nodeId, streams::snapshots, tasks.snapshots(), (stream) -> snapshotAgent.addPeer(nodeId, stream));
+            peers.open(
+                nodeId, "snapshots", streams::snapshots, tasks.snapshots(), (stream) -> snapshotAgent.addPeer(nodeId, stream));
         }
     }
 
     /** Connects the repair agent to another node, with a stream that is moved and closed with the others. */
     public void connectRepair(final RepairAgent agent, final int nodeId, final IntFunction<OutboundStream> opener)
     {
-        peers.open(nodeId, opener, tasks.repair(), (stream) -> agent.addPeer(nodeId, stream));
+        peers.open(nodeId, "repair", opener, tasks.repair(), (stream) -> agent.addPeer(nodeId, stream));
     }
 
-    /**
-     * Connects the running node to one that is new, or has a new address. Call this on the control thread.
-     *
-     * @return whether this is the first connection to that node.
-     */
-    public boolean connectNode(final int nodeId, final String name, final String site)
+    /** Connects to a node that is new, or has a new address. Call this on the control thread, and again after a failure. */
+    public void connectNode(final int nodeId, final String name, final String site)
     {
-        final boolean isFirst = !peers.has(nodeId);
-        if (isFirst)
+        try
         {
+            peers.reopen(nodeId);
             connectAcks(nodeId);
             connectPeer(nodeId, name);
         }
-        else
+        finally
         {
-            peers.reopen(nodeId);
+            tasks.afterEarlierChanges(() -> ownerAgent.markets().onNodeConnected(nodeId, name, site));
         }
-        tasks.afterEarlierChanges(() -> ownerAgent.markets().onNodeConnected(nodeId, name, site));
-
-        return isFirst;
     }
 
     /** Disconnects from a node that is no market's replica or follower. Call this on the control thread. */
     public void removeNode(final int nodeId)
     {
+        tasks.owner().execute(() -> ownerAgent.markets().onNodeRemoved(nodeId));
         peers.close(nodeId);
-        tasks.afterEarlierChanges(() -> ownerAgent.markets().onNodeRemoved(nodeId));
     }
 
     /** Finds the name of a market of which a node is the owner or the standby, as far as this node can tell. Thread-safe. */
@@ -326,7 +321,8 @@ public final class Replication
         return null == following ? null : following.feed();
     }
 
-    private void setFollowers(final long marketId, final List<Integer> memberNodeIds)
+    /** Opens the streams that a market with these members needs, so that starting it cannot fail. Idempotent. */
+    public void connectMembers(final List<Integer> memberNodeIds)
     {
         if (null == following && !memberNodeIds.isEmpty())
         {
@@ -334,6 +330,12 @@ public final class Replication
                 new Following.Parts(journal, journalAgent, sharedStates, tasks, peers, nanoClock, errorHandler), followerStreams);
         }
 
+        memberNodeIds.stream().filter((nodeId) -> nodeId != config.nodeId()).forEach((nodeId) -> following.connect(nodeId));
+    }
+
+    private void setFollowers(final long marketId, final List<Integer> memberNodeIds)
+    {
+        connectMembers(memberNodeIds);
         if (null != following)
         {
             following.setMembers(marketId, memberNodeIds);

@@ -4,6 +4,7 @@ import io.belay.fanout.LiveLogWriter;
 import io.belay.journal.ReadLease;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.node.NodeConfig;
+import io.belay.node.NodeRefusedException;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.tasks.AgentTasks;
@@ -109,6 +110,7 @@ final class MarketWiring
     void add(final MarketDefinition definition, final NodeConfig config, final boolean isRunning)
     {
         final long marketId = definition.marketId();
+        replication.connectMembers(definition.memberNodeIds());
         status.table.reserve(1);
         final int row = live.addMarket(definition.name());
         final HostedMarket market = new HostedMarket(definition, config.marketSettings().isPlainStream(definition.name()), row,
@@ -150,6 +152,7 @@ final class MarketWiring
         final HostedMarket old = hosted.get(definition.marketId());
         if (!old.definition().equals(definition))
         {
+            replication.connectMembers(definition.memberNodeIds());
             hosted.put(definition.marketId(), new HostedMarket(definition, old.isPlainStream(), old.liveRow(), old.tableRow()));
             replication.setMembers(definition.marketId(), definition.memberNodeIds());
             tasks.afterEarlierChanges(() -> status.redefine(definition));
@@ -188,13 +191,27 @@ final class MarketWiring
         {
             live.removeMarket(market.liveRow());
             status.table.remove(market.tableRow());
-            if (0 == --removalCount)
-            {
-                status.table.compact();
-            }
+            removalCount--;
+            compact();
             onRemoved.run();
         };
         replication.removeMarket(
             marketId, () -> status.remove(marketId), () -> snapshots.remove(marketId), () -> tasks.control().execute(freeRows));
+    }
+
+    /** Frees the market table's removed rows, unless more are about to follow. */
+    void compact()
+    {
+        try
+        {
+            if (0 == removalCount)
+            {
+                status.table.compact();
+            }
+        }
+        catch (final NodeRefusedException ignore)
+        {
+            // The shared memory is full. The rows are hidden already, and a later call frees them.
+        }
     }
 }

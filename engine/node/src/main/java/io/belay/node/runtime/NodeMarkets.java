@@ -1,5 +1,7 @@
 package io.belay.node.runtime;
 
+import io.aeron.exceptions.AeronException;
+import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.node.ConfigException;
@@ -14,6 +16,7 @@ import org.agrona.concurrent.Agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +41,8 @@ final class NodeMarkets implements MarketHost, Agent
     private final Runnable onChanged;
     /** The names of the markets that could not be started yet, by id. */
     private final Map<Long, String> waiting = new LinkedHashMap<>();
+    /** The histories of the markets that the journal had at the start, but the settings did not. */
+    private final Map<Long, MarketHistory> unlisted = new HashMap<>();
     private long retriedNs = System.nanoTime();
     private volatile int freeCount;
     private volatile String problem;
@@ -70,10 +75,23 @@ final class NodeMarkets implements MarketHost, Agent
         stored.lastDeletedIds().forEach(onDeleted::accept);
         stored.names(config.get()).forEach((marketId, name) ->
         {
-            final MarketDefinition definition = stored.definitionOf(config.get(), name);
-            requireStandby(definition.keptAs(histories.get(marketId)));
-            start(definition, false);
+            try
+            {
+                final MarketDefinition definition = stored.definitionOf(config.get(), name);
+                requireStandby(definition.keptAs(histories.get(marketId)));
+                start(definition, false);
+            }
+            catch (final ConfigException ex)
+            {
+                if (null != histories.get(marketId))
+                {
+                    throw ex;
+                }
+                waiting.put(marketId, name); // Another node has created it, with settings that this one lacks.
+            }
         });
+        histories.all().stream().filter((history) -> null == wiring.get(history.marketId()))
+            .forEach((history) -> unlisted.put(history.marketId(), history.copy()));
         freeCount = wiring.freeCount();
     }
 
@@ -172,12 +190,12 @@ final class NodeMarkets implements MarketHost, Agent
         try
         {
             final MarketDefinition definition = stored.definitionOf(config.get(), name);
-            requireStandby(definition);
+            requireStandby(definition.keptAs(unlisted.get(definition.marketId())));
             start(definition, true);
 
             return null;
         }
-        catch (final ConfigException | NodeRefusedException | UncheckedIOException ex)
+        catch (final ConfigException | NodeRefusedException | AeronException | UncheckedIOException ex)
         {
             return ex.getMessage();
         }
@@ -256,8 +274,10 @@ final class NodeMarkets implements MarketHost, Agent
     }
 
     @Override
-    public String describeUse(final Map<Long, Long> lastTxids, final boolean isOwner)
+    public String describeUse(final Map<Long, Long> asked, final boolean isOwner)
     {
+        final Map<Long, Long> lastTxids = new HashMap<>(asked);
+        lastTxids.keySet().removeIf((marketId) -> null == wiring.get(marketId)); // Another command has deleted it.
         final NodeConfig node = config.get();
         final String reader =
             new ReaderNeeds(driverDirectory, node.self().id(), node.self().name(), wiring::nameOf).reason(lastTxids);
@@ -278,6 +298,7 @@ final class NodeMarkets implements MarketHost, Agent
         if (System.nanoTime() - retriedNs >= RETRY_NS)
         {
             retriedNs = System.nanoTime();
+            wiring.compact();
             startWaiting();
         }
 

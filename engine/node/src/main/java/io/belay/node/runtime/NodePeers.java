@@ -38,7 +38,6 @@ final class NodePeers implements AutoCloseable
     private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
     private final Map<Integer, String> formerNames = new TreeMap<>();
     private NodeConfig config;
-    private boolean isConnecting;
 
     NodePeers(
         final NodeConfig config,
@@ -102,11 +101,6 @@ final class NodePeers implements AutoCloseable
     /** Throws {@link ConfigException} if the nodes of a configuration cannot replace the current ones. */
     void check(final NodeConfig next)
     {
-        if (isConnecting)
-        {
-            throw new ConfigException("an earlier reload could not open the streams to a node: restart this node");
-        }
-
         for (final NodeAddress node : next.nodes().values())
         {
             if (!node.name().equals(formerNames.getOrDefault(node.id(), node.name())))
@@ -133,23 +127,21 @@ final class NodePeers implements AutoCloseable
 
     void apply(final NodeConfig next)
     {
-        isConnecting = true;
         streams.onReloaded(next);
         status.table.setNodes(MarketStatus.namesOf(next), MarketStatus.sitesOf(next));
         replication.tasks().owner().execute(() -> status.events.nodeNames(MarketStatus.namesOf(next)));
-        removedBy(next).forEach((node) -> replication.removeNode(node.id()));
         for (final NodeAddress node : next.nodes().values())
         {
             final NodeAddress old = config.nodes().get(node.name());
-            if ((null == old || !old.endpoint().equals(node.endpoint())) &&
-                replication.connectNode(node.id(), node.name(), node.site()))
+            if (null == old || !old.endpoint().equals(node.endpoint()))
             {
+                replication.connectNode(node.id(), node.name(), node.site());
                 replication.connectRepair(repairs, node.id(), streams::repairs);
                 replication.tasks().journal().execute(() -> status.ownerLiveness.add(node.id(), node.name()));
             }
         }
+        removedBy(next).forEach((node) -> replication.removeNode(node.id()));
         config = next;
-        isConnecting = false;
         storeNames();
         publishClientAddresses();
     }

@@ -66,7 +66,7 @@ final class OwnerLivenessMonitor
     /** Adds a node to monitor. Call this before the agent starts. */
     void add(final int nodeId, final String name)
     {
-        owners.put(nodeId, new Owner(name));
+        owners.putIfAbsent(nodeId, new Owner(name));
     }
 
     /** Updates the time since each node's last heartbeat. Call this before refreshing the gauges of the markets. */

@@ -89,8 +89,13 @@ public record StoredMarketList(MarketListFile file, MarketList list, List<Long> 
     MarketDefinition definitionOf(final NodeConfig config, final String name)
     {
         final MarketDefinition configured = config.marketSettings().definitionOf(name);
+        final MarketRecord listed = list.get(configured.marketId());
+        if (null != listed && MarketDefinition.NOBODY == listed.standbyNodeId() && config.markets().contains(configured))
+        {
+            return configured; // A node whose settings lack this market must not take its standby and policy away.
+        }
 
-        return RecordedPlacement.of(configured, list.get(configured.marketId()),
+        return RecordedPlacement.of(configured, listed,
             (nodeId) -> config.nodes().values().stream().anyMatch((node) -> nodeId == node.id()));
     }
 }

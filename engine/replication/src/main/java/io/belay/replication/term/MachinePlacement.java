@@ -1,11 +1,12 @@
 package io.belay.replication.term;
 
 import io.belay.replication.MarketDefinition;
-import io.belay.replication.log.OwnerState;
 import io.belay.replication.feed.OwnerLinks;
+import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.internal.machine.LocalMachine.Readiness;
 import io.belay.replication.log.OwnerNode;
+import io.belay.replication.log.OwnerState;
 import io.belay.sbe.runner.MessageHeaderDecoder;
 import io.belay.sbe.runner.RunnerReadinessDecoder;
 import io.belay.sbe.wal.HandoverCode;
@@ -269,9 +270,9 @@ final class MachinePlacement
     {
         for (final int nodeId : nodes.otherNodeIds())
         {
-            if (maySwap(machine.commands, nodeId) && machine.isReadyAt(nodeId) &&
-                machine.commands.sharedState().followerReport(nodeId).isEligible(node.nanoTime()) &&
-                Readiness.NOT_READY == machine.at(machine.commands.standbyNodeId()))
+            final FollowerReport report = machine.commands.sharedState().followerReport(nodeId);
+            if (null != report && maySwap(machine.commands, nodeId) && machine.isReadyAt(nodeId) &&
+                report.isEligible(node.nanoTime()) && Readiness.NOT_READY == machine.at(machine.commands.standbyNodeId()))
             {
                 return nodeId;
             }

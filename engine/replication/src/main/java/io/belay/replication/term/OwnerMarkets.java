@@ -118,6 +118,7 @@ public final class OwnerMarkets
         all.remove(market);
         layout.remove(market.hotObjects);
         machines.onMarketRemoved(market);
+        sites.onMarketRemoved(market);
         node.marketCount--;
     }
 
@@ -165,7 +166,8 @@ public final class OwnerMarkets
         return all.stream()
             .filter((market) -> market.isOwner() || node.id() == market.standbyNodeId() ||
                 (market.hasFollowerCopy() && market.definition.memberNodeIds().contains(node.id())))
-            .filter((market) -> nodeId == market.ownerNodeId() || nodeId == market.listing.standbyNodeId())
+            .filter((market) -> nodeId == market.ownerNodeId() || nodeId == market.listing.standbyNodeId() ||
+                (market.isOwner() && nodeId == market.term.linkNodeId()))
             .map(OwnerMarket::name).findFirst();
     }
 

@@ -63,6 +63,11 @@ public final class PeerNodes
         onPeersChanged();
     }
 
+    boolean isRemoved(final int nodeId)
+    {
+        return removed.containsKey(nodeId);
+    }
+
     /** Undoes any removal of a node. */
     void restore(final int nodeId)
     {

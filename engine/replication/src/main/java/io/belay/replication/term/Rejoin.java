@@ -1,14 +1,15 @@
 package io.belay.replication.term;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-
 import io.belay.replication.internal.follower.FollowerProgress;
 import io.belay.replication.log.OwnerNode;
 import io.belay.replication.log.OwnerState;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.sbe.repair.FollowerState;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Lists the entries that only this follower has and, if an operator accepts their loss, discards them and waits to follow. */
 final class Rejoin implements SiteChange
@@ -26,7 +27,7 @@ final class Rejoin implements SiteChange
 
     Rejoin(final List<OwnerMarket> markets, final OwnerNode node, final CommandReply reply, final boolean isLossAccepted)
     {
-        this.markets = markets;
+        this.markets = new ArrayList<>(markets);
         this.reply = reply;
         this.isLossAccepted = isLossAccepted;
         deadlineNs = node.nanoTime() + PROGRESS_TIMEOUT_NS;
@@ -115,5 +116,11 @@ final class Rejoin implements SiteChange
         return market.isOwner() ? OwnerState.LIVE == market.reportedState() :
             state.newestEstablished() >= state.newestReportedEpoch() &&
             (isStandby || FollowerState.FOLLOWING == state.followerProgress().state());
+    }
+
+    @Override
+    public void onMarketRemoved(final OwnerMarket market)
+    {
+        markets.remove(market);
     }
 }

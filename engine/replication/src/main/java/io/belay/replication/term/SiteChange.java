@@ -17,4 +17,10 @@ interface SiteChange
     default void onPeerStatus(final OwnerMarket market, final long requestId, final PeerReplicaStatus status)
     {
     }
+
+    /** Called when a market has been deleted, so that the others do not wait for it. */
+    default void onMarketRemoved(final OwnerMarket market)
+    {
+        // A change of one market ends by its timeout.
+    }
 }

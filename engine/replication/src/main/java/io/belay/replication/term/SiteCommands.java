@@ -99,6 +99,15 @@ final class SiteCommands
         }
     }
 
+    void onMarketRemoved(final OwnerMarket market)
+    {
+        truncatedPositions.remove(market);
+        if (null != current)
+        {
+            current.onMarketRemoved(market);
+        }
+    }
+
     void onResponse(final OwnerMarket market, final long requestId, final HandoverCode code)
     {
         if (null != current)

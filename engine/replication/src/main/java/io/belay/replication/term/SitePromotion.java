@@ -292,4 +292,11 @@ final class SitePromotion implements SiteChange
     {
         return market.isOwnerByEpoch() && OwnerState.LIVE == market.state();
     }
+
+    @Override
+    public void onMarketRemoved(final OwnerMarket market)
+    {
+        surveys.remove(market);
+        joining.remove(market);
+    }
 }

@@ -308,4 +308,10 @@ final class SiteSwitch implements SiteChange
             (moves.values().stream().noneMatch((move) -> move.localPeers.isEmpty()) ? "" :
             ". This site has no second node, so the standby stays at the other site, and every append crosses the link");
     }
+
+    @Override
+    public void onMarketRemoved(final OwnerMarket market)
+    {
+        moves.remove(market);
+    }
 }

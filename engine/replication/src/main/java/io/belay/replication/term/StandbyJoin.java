@@ -108,6 +108,12 @@ final class StandbyJoin
 
         final StandbyFeed feed = quorum.standby();
         feed.drive(nowNs);
+        if (null != nodes.marketList && feed.slot().isMatched() &&
+            !nodes.marketList.isMergedWith(market.log().marketId(), feed.slot().nodeId, feed.slot().journalId))
+        {
+            return null; // The next epoch could not start, so the market would only stop.
+        }
+
         final boolean isLogIdle = market.isBelowMinimumW(); // No append needs to be paused then.
         if (isFinishing ? !admission.isPaused(nowNs) : hasMissedEntries(feed))
         {

@@ -81,7 +81,8 @@ final class StandbySelector
         final FollowerReport follower = bestFollower(excludedNodeId);
 
         return null != follower ? follower.nodeId() :
-            links.reachableOtherThan(excludedNodeId, (nodeId) -> !isCandidate(nodeId), fallbackNodeId);
+            links.reachableOtherThan(excludedNodeId, (nodeId) -> !isCandidate(nodeId),
+                nodes.isRemoved(fallbackNodeId) ? MarketDefinition.NOBODY : fallbackNodeId);
     }
 
     /** Returns whether a node is a follower that could become the standby without a noticeable pause. */
@@ -96,7 +97,7 @@ final class StandbySelector
     {
         final OwnerLink link = links.to(nodeId);
 
-        return null != link && link.isAlive() && !nodes.isShuttingDown(nodeId);
+        return null != link && link.isAlive() && !nodes.isShuttingDown(nodeId) && !nodes.isRemoved(nodeId);
     }
 
     private boolean isCandidate(final int nodeId)
