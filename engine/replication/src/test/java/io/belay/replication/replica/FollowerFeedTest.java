@@ -223,7 +223,7 @@ class FollowerFeedTest
             agent = new FollowerFeedAgent(
                 ALPHA, owner.journal, TIMING, streams.inbound("status", 1, SourceListener.NONE), () -> nowNs, errors::add);
             agent.addPeer(BETA, entries);
-            agent.addMarket(MARKET, owner.market.sharedState, report);
+            agent.setFollowers(MARKET, owner.market.sharedState, List.of(report));
 
             client = new FollowerClient(BETA, TIMING, new PausableStream(), () -> nowNs, errors::add);
             client.addPeer(status);
@@ -246,7 +246,7 @@ class FollowerFeedTest
             owner.journal.seal();
             owned.sharedState.new OwnerAgentWriter().setOwned(true);
             owned.sharedState.watermarks().commit(3);
-            agent.addMarket(marketId, owned.sharedState, new FollowerReport(BETA, TIMING, nowNs));
+            agent.setFollowers(marketId, owned.sharedState, List.of(new FollowerReport(BETA, TIMING, nowNs)));
             final ReplicaMarket followed = core.add(marketId, "ETH-USD", ALPHA);
             client.addMarket(marketId, core.enableFollowing(marketId, TIMING, () -> true, 1));
 
