@@ -54,7 +54,7 @@ final class LocalFrames implements FrameSource
     /** The markets that are newer than this reader. Another node may not know them yet. */
     private final Set<String> later = new HashSet<>();
     private final Consumer<LiveLog.Market> onAdded = this::onAdded;
-    private final Consumer<LiveLog.Market> onRemoved = (market) -> drop(market.name());
+    private final Consumer<LiveLog.Market> onRemoved = this::onRemoved;
     private LongPredicate isStaleMarket;
     private LongPredicate isFollowerMarket;
     private WakeIdleStrategy idle;
@@ -251,6 +251,11 @@ final class LocalFrames implements FrameSource
         {
             context.sleeper.reads(route); // A route for each market would outlast the market.
         }
+    }
+
+    private void onRemoved(final LiveLog.Market market)
+    {
+        drop(market.name());
     }
 
     private ReadPosition addLater(final String market)
