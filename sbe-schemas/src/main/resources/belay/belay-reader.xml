@@ -130,4 +130,10 @@
     <field name="chunkOffset" id="2" type="uint64"/>
     <data name="bytes" id="30" type="bytesEncoding"/>
   </sbe:message>
+  <!-- 0xA06B -->
+  <sbe:message name="ReadMarketChange" id="41067" description="Server to reader: a market has been added or deleted">
+    <field name="session" id="1" type="uint64"/>
+    <field name="deleted" id="2" type="BooleanType"/>
+    <data name="market" id="30" type="textEncoding"/>
+  </sbe:message>
 </sbe:messageSchema>

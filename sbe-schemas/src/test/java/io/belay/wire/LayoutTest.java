@@ -117,6 +117,7 @@ class LayoutTest
         Map.entry("reader/ReadSnapshotRequest", 0xA068),
         Map.entry("reader/ReadSnapshotStart", 0xA069),
         Map.entry("reader/ReadSnapshotChunk", 0xA06A),
+        Map.entry("reader/ReadMarketChange", 0xA06B),
         Map.entry("files/PullRequest", 0xA070),
         Map.entry("files/PullResponse", 0xA071),
         Map.entry("files/FileAnnouncement", 0xA072),

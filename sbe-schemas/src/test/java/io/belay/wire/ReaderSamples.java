@@ -8,6 +8,7 @@ import io.belay.sbe.reader.ReadEndEncoder;
 import io.belay.sbe.reader.ReadFeaturesEncoder;
 import io.belay.sbe.reader.ReadLagEncoder;
 import io.belay.sbe.reader.ReadLagRequestEncoder;
+import io.belay.sbe.reader.ReadMarketChangeEncoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
 import io.belay.sbe.reader.ReadSnapshotChunkEncoder;
@@ -42,6 +43,13 @@ final class ReaderSamples
         samples.add("reader/ReadSnapshotRequest", this::readSnapshotRequest);
         samples.add("reader/ReadSnapshotStart", this::readSnapshotStart);
         samples.add("reader/ReadSnapshotChunk", this::readSnapshotChunk);
+        samples.add("reader/ReadMarketChange", this::readMarketChange);
+    }
+
+    private int readMarketChange(final MutableDirectBuffer buffer)
+    {
+        return new ReadMarketChangeEncoder().wrapAndApplyHeader(buffer, 0, header)
+            .session(0x0102030405060708L).deleted(BooleanType.T).market("BTC-USD").limit();
     }
 
     private int readRequest(final MutableDirectBuffer buffer)

@@ -70,7 +70,8 @@ class ChangingMarketsTest
     {
         final RespClient reader = blockedOn("OPT-1");
 
-        Stream.of("OPT-kv", "FUT-1", "OPT-*", "OPT-3", "gone").forEach(this::expectUnknown);
+        Stream.of("OPT-kv", "FUT-1", "OPT-*", "OPT-3").forEach(this::expectUnknown);
+        gateways.connect(gateway).expectError("XLEN gone", "TRYAGAIN", "gone");
         expectUsable("OPT-2");
         expectUsable("OPT-1");
 

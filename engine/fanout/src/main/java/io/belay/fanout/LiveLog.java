@@ -48,7 +48,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * If the int64 at offset 56 is not 0, markets come and go, and it increases after each change. The int32 at offset 40 then counts
  * the rows that have ever been used, and the int64 at offset 96 of a row is its generation, which is odd while it has a market.
  * Versions up to 0.3.0 check no generation, so the count at offset 4 includes only rows that are never reused; see
- * {@link LiveRows}. Later readers signal their presence at offset 208 instead of 192.
+ * {@link LiveRows}.
  * <p>
  * The ring contains the entries that the node has most recently appended to its journal. Each record's type encodes the entry's
  * sequence modulo {@link #TYPES}. The node never waits for readers: a reader that is lapped continues in the journal files.
@@ -86,7 +86,6 @@ final class LiveLog
     private static final int HEARTBEAT_OFFSET = 128;
     private static final int READERS_OFFSET = 192;
     private static final int UNREADABLE_OFFSET = 200;
-    private static final int CURRENT_READERS_OFFSET = 208;
     private static final int NAME_OFFSET = 256;
     private static final int COMMITTED_POSITION_OFFSET = 8;
     private static final int COMMITTED_TXID_OFFSET = 16;
@@ -174,6 +173,7 @@ final class LiveLog
 
     void publish()
     {
+        buffer.putInt(MARKETS_OFFSET, rowCount(), LITTLE_ENDIAN);
         buffer.putIntRelease(0, VERSION);
     }
 
@@ -272,7 +272,7 @@ final class LiveLog
     {
         if (isWritable())
         {
-            buffer.getAndAddLong(0 == changeCount() ? READERS_OFFSET : CURRENT_READERS_OFFSET, 1L << Integer.SIZE);
+            buffer.getAndAddLong(READERS_OFFSET, 1L << Integer.SIZE);
         }
     }
 
@@ -360,12 +360,6 @@ final class LiveLog
 
     long readerSignals()
     {
-        return releasedReaderSignals() + buffer.getLongVolatile(CURRENT_READERS_OFFSET);
-    }
-
-    /** Returns the signals of readers up to version 0.3.0. */
-    long releasedReaderSignals()
-    {
         return buffer.getLongVolatile(READERS_OFFSET);
     }
 
@@ -373,11 +367,6 @@ final class LiveLog
     int releasedRowCount()
     {
         return buffer.getIntVolatile(MARKETS_OFFSET);
-    }
-
-    void releasedRowCount(final int expected, final int count)
-    {
-        buffer.compareAndSetInt(MARKETS_OFFSET, expected, count);
     }
 
     /** Returns the number of rows that have ever had a market. Later rows may have no memory, and must not even be read. */

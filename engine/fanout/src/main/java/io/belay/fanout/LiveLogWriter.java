@@ -324,7 +324,6 @@ public final class LiveLogWriter implements EntryHandler
     public void heartbeat()
     {
         log.heartbeat();
-        rows.onHeartbeat();
         final long readerSignals = log.readerSignals();
         idleHeartbeats = readerSignals == lastReaderSignals ? Math.min(IDLE_HEARTBEATS_MAX, idleHeartbeats + 1) : 0;
         lastReaderSignals = readerSignals;

@@ -18,15 +18,13 @@ import java.nio.file.StandardOpenOption;
 
 /**
  * Allocates the rows of a {@link LiveLog}. Readers up to version 0.3.0 would take a reused row for its earlier market, and cannot
- * be detected while they are paused or read-only. So there are two rows for each market: the first half is used once and is all
- * that those readers see, and only the second half is reused. One thread at a time adds and removes.
+ * be detected while they are paused or read-only. They also read the count twice when they connect. So they see only the rows
+ * that exist when the log is published, which are never reused. One thread at a time adds and removes.
  */
 final class LiveRows
 {
     private static final int CHUNK_ROWS = 64;
     private static final int CHUNK_BYTES = 64 << 10;
-    private static final int QUIET_HEARTBEATS_MIN = 5;
-    private static final int HIDDEN_HEARTBEATS_MAX = 50;
 
     private final LiveLog log;
     private final int marketsMax;
@@ -34,12 +32,6 @@ final class LiveRows
     private final Path sparseFile;
     private final IntArrayList reusable = new IntArrayList();
     private int marketCount;
-    private volatile int completeRowCount;
-    /** The signals of released readers when they had last been quiet for long enough. */
-    private volatile long quietSignals;
-    private long lastSignals;
-    private int quietHeartbeats;
-    private int hiddenHeartbeats;
 
     LiveRows(final LiveLog log, final int marketsMax, final Path sparseFile)
     {
@@ -115,11 +107,6 @@ final class LiveRows
         final int index = reusable.isEmpty() ? unusedRow() : reusable.popInt();
         log.addMarket(index, marketId, name);
         marketCount++;
-        completeRowCount = log.rowCount();
-        if (log.releasedReaderSignals() == quietSignals)
-        {
-            showToReleasedReaders();
-        }
 
         return index;
     }
@@ -151,7 +138,7 @@ final class LiveRows
 
         log.removeMarket(index);
         marketCount--;
-        if (index >= marketsMax)
+        if (index >= log.releasedRowCount())
         {
             reusable.pushInt(index);
         }
@@ -160,35 +147,5 @@ final class LiveRows
     int freeCount()
     {
         return marketsMax - marketCount;
-    }
-
-    /**
-     * A released reader signals when it connects, then reads the count twice, and would use wrong watermarks for a row that
-     * appears in between. New rows therefore wait for a pause in those signals. Called on the thread of the heartbeats.
-     */
-    void onHeartbeat()
-    {
-        final long signals = log.releasedReaderSignals();
-        quietHeartbeats = signals == lastSignals ? Math.min(QUIET_HEARTBEATS_MIN, quietHeartbeats + 1) : 0;
-        lastSignals = signals;
-        if (QUIET_HEARTBEATS_MIN == quietHeartbeats)
-        {
-            quietSignals = signals;
-        }
-
-        if (signals == quietSignals || ++hiddenHeartbeats >= HIDDEN_HEARTBEATS_MAX)
-        {
-            hiddenHeartbeats = 0;
-            showToReleasedReaders();
-        }
-    }
-
-    private void showToReleasedReaders()
-    {
-        final int count = Math.min(marketsMax, completeRowCount);
-        for (int shown = log.releasedRowCount(); shown < count; shown = log.releasedRowCount())
-        {
-            log.releasedRowCount(shown, count);
-        }
     }
 }

@@ -14,6 +14,9 @@ final class MarketChanges
     private static final int DELETED_MAX = 1 << 14;
     private static final int NAMED_MAX = 20;
 
+    /** Whether a remote reader has seen a market come or go since its start. */
+    boolean hasChanged;
+
     /** The latest deletions. A node that has not learnt of one yet must not make the reader start that market again. */
     private final Set<String> deleted = new LinkedHashSet<>();
     private Consumer<Change> listener = (change) -> { };

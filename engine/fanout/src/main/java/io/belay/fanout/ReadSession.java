@@ -1,11 +1,13 @@
 package io.belay.fanout;
 
+import io.belay.sbe.reader.BooleanType;
 import io.belay.sbe.reader.MessageHeaderEncoder;
 import io.belay.sbe.reader.ReadAliveEncoder;
 import io.belay.sbe.reader.ReadCode;
 import io.belay.sbe.reader.ReadEndEncoder;
 import io.belay.sbe.reader.ReadFeaturesEncoder;
 import io.belay.sbe.reader.ReadLagEncoder;
+import io.belay.sbe.reader.ReadMarketChangeEncoder;
 import io.belay.sbe.reader.ReadStartEncoder;
 import io.belay.support.internal.NamePatterns;
 import io.belay.transport.OutboundStream;
@@ -17,7 +19,6 @@ import org.agrona.ExpandableArrayBuffer;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -230,7 +231,7 @@ final class ReadSession extends ServerSession
         // A reader needs to know at its start which of its positions are obsolete. It accepts additions only afterwards.
         final List<MarketChanges.Change> additions = changes.stream().filter((change) -> null != change.start()).toList();
         changes.removeIf((change) -> null != change.start());
-        final boolean isSent = sendChanges() && sendStart(id(), frames.positions());
+        final boolean isSent = sendChanges() && sendStart(frames.positions());
         changes.addAll(additions);
 
         return isSent;
@@ -241,32 +242,29 @@ final class ReadSession extends ServerSession
     {
         while (!changes.isEmpty())
         {
-            final Map<String, ReadPosition> batch = new LinkedHashMap<>();
-            changes.stream().limit(BATCH).forEachOrdered(
-                (change) -> batch.put(change.market(), null == change.start() ? RemoteMarkets.DELETED : change.start()));
-            if (!sendStart(RemoteMarkets.changesOf(id()), batch))
+            final MarketChanges.Change change = changes.getFirst();
+            final ReadMarketChangeEncoder message = new ReadMarketChangeEncoder().wrapAndApplyHeader(staging, 0, header);
+            message.session(id()).deleted(null == change.start() ? BooleanType.T : BooleanType.F).market(change.market());
+            if (!replies().offer(staging, 0, message.limit()))
             {
                 return false;
             }
 
-            for (int i = Math.min(BATCH, changes.size()); i > 0; i--)
-            {
-                changes.removeFirst();
-            }
+            changes.removeFirst();
         }
 
         return true;
     }
 
-    private boolean sendStart(final long session, final Map<String, ReadPosition> from)
+    private boolean sendStart(final Map<String, ReadPosition> from)
     {
         final ReadStartEncoder start = new ReadStartEncoder().wrapAndApplyHeader(staging, 0, header);
-        start.session(session);
+        start.session(id());
         final ReadStartEncoder.PositionsEncoder positions = start.positionsCount(from.size());
         from.values().forEach((position) ->
             positions.next().epoch(position.epoch()).position(position.position()).txid(position.txid()));
         final byte[] lines = MarketNameListCodec.encode(from.keySet());
-        final byte[] node = (null == frames ? "" : frames.nodeName()).getBytes(StandardCharsets.UTF_8);
+        final byte[] node = frames.nodeName().getBytes(StandardCharsets.UTF_8);
         start.putNodeName(node, 0, node.length).putMarkets(lines, 0, lines.length);
         if (start.limit() > replies().messageLengthMax())
         {

@@ -10,6 +10,7 @@ import io.belay.sbe.reader.ReadEndDecoder;
 import io.belay.sbe.reader.ReadFeaturesDecoder;
 import io.belay.sbe.reader.ReadLagDecoder;
 import io.belay.sbe.reader.ReadLagRequestEncoder;
+import io.belay.sbe.reader.ReadMarketChangeDecoder;
 import io.belay.sbe.reader.ReadPlacesEncoder;
 import io.belay.sbe.reader.ReadRequestEncoder;
 import io.belay.sbe.reader.ReadStartDecoder;
@@ -360,10 +361,14 @@ public final class RemoteFrames
                 onLag(lagIn.wrapAndApplyHeader(buffer, offset, headerIn));
             }
         }
-
-        if (ReadStartDecoder.TEMPLATE_ID == templateId)
+        else if (ReadStartDecoder.TEMPLATE_ID == templateId)
         {
             onStart(buffer, offset, sourceId);
+        }
+
+        if (ReadMarketChangeDecoder.TEMPLATE_ID == templateId)
+        {
+            onMarketChange(new ReadMarketChangeDecoder().wrapAndApplyHeader(buffer, offset, headerIn), sourceId);
         }
         else if (ReadEndDecoder.TEMPLATE_ID == templateId)
         {
@@ -389,6 +394,18 @@ public final class RemoteFrames
         hasUndelivered |= sourceId == source && Entry.isEntry(templateId);
 
         return false;
+    }
+
+    private void onMarketChange(final ReadMarketChangeDecoder change, final int sourceId)
+    {
+        if (session == change.session() && BooleanType.T == change.deleted())
+        {
+            markets.onDeleted(change.market());
+        }
+        else if (session == change.session() && isStarted && sourceId == source)
+        {
+            markets.onAdded(change.market());
+        }
     }
 
     private void onFeatures(final ReadFeaturesDecoder features)
@@ -430,9 +447,7 @@ public final class RemoteFrames
     private void onStart(final DirectBuffer buffer, final int offset, final int sourceId)
     {
         final ReadStartDecoder start = new ReadStartDecoder().wrapAndApplyHeader(buffer, offset, headerIn);
-        final boolean isChange = RemoteMarkets.changesOf(session) == start.session();
-        final boolean isFromSource = isStarted && sourceId == source;
-        if (!isChange && (session != start.session() || isFromSource))
+        if (session != start.session())
         {
             return;
         }
@@ -449,13 +464,14 @@ public final class RemoteFrames
             starts.put(names.get(i), from.get(i));
         }
 
-        if (isChange)
+        markets.onStart(starts);
+        if (!markets.unknown().isEmpty())
         {
-            starts.forEach((market, position) -> markets.onChange(market, position, isFromSource));
+            end = new ReaderException(ReaderException.Code.UNKNOWN_MARKET,
+                "node '" + node + "' has no market " + String.join(", ", markets.unknown()));
             return;
         }
 
-        markets.onStart(starts);
         nodeName = node;
         isStarted = true;
         sessionFrameCount = 0;

@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 /** The markets of a {@link RemoteFrames}, and its position in each. Not thread-safe. */
 final class RemoteMarkets
 {
-    /** The position by which a server announces that a market has been deleted. */
-    static final ReadPosition DELETED = new ReadPosition(0, -1, 0);
-
     /** Whether this is the session of a reader of all markets that receives the new ones. */
     boolean takesNew;
 
@@ -59,12 +56,6 @@ final class RemoteMarkets
     {
         this.context = context;
         takesNew = context.markets.isEmpty();
-    }
-
-    /** Returns the session field of a ReadStart that lists the changes in a session. Readers up to version 0.3.0 ignore it. */
-    static long changesOf(final long session)
-    {
-        return ~session;
     }
 
     Cursor cursor(final long marketId)
@@ -149,6 +140,7 @@ final class RemoteMarkets
     {
         final Map<String, ReadPosition> known = known();
         final boolean isContinued = isContinued();
+        context.changes.hasChanged |= isContinued && !known.keySet().containsAll(starts.keySet());
         ignored.clear();
         missing.clear();
         missing.addAll(positions().keySet());
@@ -160,20 +152,26 @@ final class RemoteMarkets
         isPositioned = true;
     }
 
-    void onChange(final String market, final ReadPosition start, final boolean isStarted)
+    /** Returns the markets that the server lacks, unless there is a reason to expect that it will learn of them. */
+    Set<String> unknown()
     {
-        if (DELETED.equals(start))
-        {
-            remove(market);
-            missing.remove(market);
-            context.changes.onDeleted(market);
-        }
-        else if (isStarted)
-        {
-            final Cursor cursor = cursors.get(MarketId.of(market));
-            take(market, null == cursor || ReadPosition.BEGINNING.equals(cursor.position()) ?
-                context.positions.getOrDefault(market, MarketChanges.START) : cursor.position());
-        }
+        return context.changes.hasChanged ? Set.of() : missing;
+    }
+
+    void onDeleted(final String market)
+    {
+        remove(market);
+        missing.remove(market);
+        context.changes.hasChanged = true;
+        context.changes.onDeleted(market);
+    }
+
+    void onAdded(final String market)
+    {
+        final Cursor cursor = cursors.get(MarketId.of(market));
+        context.changes.hasChanged = true;
+        take(market, null == cursor || ReadPosition.BEGINNING.equals(cursor.position()) ?
+            context.positions.getOrDefault(market, MarketChanges.START) : cursor.position());
     }
 
     private void take(final String market, final ReadPosition start)

@@ -251,9 +251,6 @@ class ChangingMarketsTest
         local.close();
         assertEquals(Map.of(MarketId.of("I"), 0L, MarketId.of("J"), 1L), NamedReader.in(alpha.path).get(0).txids());
         assertEquals(0, remote.reconnectCount());
-        final LiveLog live = map();
-        assertEquals(List.of("A", "B", "C"),
-            IntStream.range(0, live.releasedRowCount()).mapToObj((i) -> live.marketName(live.row(i))).toList());
     }
 
     @Test
@@ -264,19 +261,31 @@ class ChangingMarketsTest
         view.poll((added) -> { }, (removed) -> { });
         alpha.delete("D").create("E").append("E");
 
-        assertEquals(MARKETS_MAX, alpha.rows.get("E"));
+        assertEquals(0, alpha.rows.get("E"));
         assertEquals(0, view.committedPosition(MarketId.of("D")));
     }
 
     @Test
-    void shouldHideNewRowWhileReleasedReaderMayBeConnecting() throws IOException
+    void shouldNeverChangeTheRowsThatReleasedReadersSee() throws IOException
     {
         final LiveLog live = map();
-        live.buffer.getAndAddLong(192, 1L << Integer.SIZE);
-        alpha.create("A");
-        assertEquals(0, live.releasedRowCount());
-        IntStream.range(0, 6).forEach((i) -> alpha.writer.heartbeat());
+        alpha.create("A").writer.open(0);
+        alpha.create("B").delete("A").delete("B").create("C").create("D").create("E").writer.heartbeat();
+
         assertEquals(1, live.releasedRowCount());
+        assertEquals("A", live.marketName(live.row(0)));
+    }
+
+    @Test
+    void shouldMissAMarketAtAnotherServerUnlessMarketsComeAndGo()
+    {
+        final RemoteMarkets markets = new RemoteMarkets(context());
+        markets.onStart(Map.of("A", ReadPosition.BEGINNING, "B", ReadPosition.BEGINNING));
+        markets.onStart(Map.of("A", ReadPosition.BEGINNING));
+        assertEquals(Set.of("B"), markets.unknown());
+
+        markets.onAdded("C");
+        assertEquals(Set.of(), markets.unknown());
     }
 
     @Test

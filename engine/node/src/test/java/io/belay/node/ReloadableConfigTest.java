@@ -85,6 +85,28 @@ class ReloadableConfigTest
     }
 
     @Test
+    void shouldShortenABackupOnlyByTheKeyOfItsMarket() throws IOException
+    {
+        final String month = TEXT + "belay.files.cold.keep=30d\n";
+        assertEquals(1, reload(month).applied().size());
+        assertEquals(List.of(), reload(month.replace("30d", "1d")).applied());
+        assertEquals(List.of(), reload(month + "belay.market.A*.cold.keep=1d\nbelay.files.cold.snapshots=1\n").applied());
+        assertEquals(1, reload(month + "belay.market.A.cold.keep=1d\n").applied().size());
+    }
+
+    @Test
+    void shouldRefuseAShardToWhichAGatewayCouldAppend() throws IOException
+    {
+        final String exposed = TEXT + "belay.redis.write.markets=*\n";
+        assertTrue(reload(exposed).isDone());
+        assertEquals(Set.of("A", "AB", "OPT-*"), RedisKeys.from(load(file)).writableMarkets(load(file)));
+
+        assertRefused(exposed.replace("S1", "S1,OPT-2"), "Redis clients could append");
+        assertRefused(exposed.replace("=A,", "=F,A,") + "belay.kv.t.markets=F\n", "Redis clients could append");
+        assertTrue(reload(exposed.replace("S1", "S1,S2")).isDone());
+    }
+
+    @Test
     void shouldRefuseAChangedOrReusedNodeId() throws IOException
     {
         assertRefused(TEXT.replace("id=3", "id=9"), "changes the id");

@@ -214,7 +214,7 @@ final class RedisSettings
     {
         final RedisConfig config = new RedisConfig()
             .address(address)
-            .writableMarkets(keys.writeMarkets(), () -> clientContext(driver))
+            .writableMarkets(keys.writableMarkets(settings), () -> clientContext(driver))
             .readableMarkets(keys.readMarkets())
             .internalMarkets(RedisKeys.internalMarkets(settings))
             .reader(() -> new BelayReader.Context().aeronDirectoryName(driver).link(link))
@@ -241,7 +241,7 @@ final class RedisSettings
     {
         final RedisKeys nextKeys = RedisKeys.from(next);
         final List<NodeAddresses> nextNodes = new KvKeys(next).nodes();
-        gateway.expose(nextKeys.readMarkets(), nextKeys.writeMarkets(), RedisKeys.internalMarkets(next));
+        gateway.expose(nextKeys.readMarkets(), nextKeys.writableMarkets(next), RedisKeys.internalMarkets(next));
         if (!nextNodes.equals(nodes))
         {
             nodes = nextNodes;

@@ -74,21 +74,22 @@ public final class FilesKeys
     {
         final ColdConfig common = ColdConfig.of(
             settings.durationNs(PREFIX + "cold.interval", "1m", TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.DAYS.toNanos(1)),
-            snapshotsKept(PREFIX + "cold.snapshots"), keepMs(PREFIX + "cold.keep"));
-        final Function<String, Integer> counts = MarketSettings.resolve(settings, "cold.snapshots", this::snapshotsKept);
-        final Function<String, Long> periods = MarketSettings.resolve(settings, "cold.keep", this::keepMs);
+            snapshotsKept(settings, PREFIX + "cold.snapshots"), keepMs(settings, PREFIX + "cold.keep"));
+        final Function<String, Integer> counts =
+            MarketSettings.resolve(settings, "cold.snapshots", (key) -> snapshotsKept(settings, key));
+        final Function<String, Long> periods = MarketSettings.resolve(settings, "cold.keep", (key) -> keepMs(settings, key));
         final Predicate<String> streams = MarketSettings.plainStreams(settings);
 
         return common.withPlainStreams(StreamKeys.plainStreams(settings, market))
             .withRetentions((each) -> new ColdConfig.Retention(counts.apply(each), periods.apply(each), streams.test(each)));
     }
 
-    private int snapshotsKept(final String key)
+    static int snapshotsKept(final Settings settings, final String key)
     {
         return settings.count(key, "2", 0, Integer.MAX_VALUE);
     }
 
-    private long keepMs(final String key)
+    static long keepMs(final Settings settings, final String key)
     {
         return TimeUnit.NANOSECONDS.toMillis(settings.durationNs(key, "0ns", 0, Long.MAX_VALUE));
     }

@@ -156,6 +156,34 @@ public record RedisKeys(
         return markets;
     }
 
+    /** Narrows the writable prefixes to the markets that are configured or can be created. Any other may be a future shard. */
+    public Set<String> writableMarkets(final Settings settings)
+    {
+        final Set<String> markets = new TreeSet<>();
+        for (final String known : (settings.text("belay.markets", "") + "," + settings.text(MarketSettings.DYNAMIC_KEY, ""))
+            .strip().split("\\s*,\\s*", -1))
+        {
+            writeMarkets.stream().filter((pattern) -> covers(known, pattern)).forEach(markets::add);
+            if (!known.isEmpty() && isWritable(known))
+            {
+                markets.add(known);
+            }
+        }
+        markets.removeAll(internalMarkets(settings));
+
+        return markets;
+    }
+
+    boolean isWritable(final String scope)
+    {
+        return writeMarkets.stream().anyMatch((pattern) -> covers(pattern, scope));
+    }
+
+    private static boolean covers(final String pattern, final String scope)
+    {
+        return pattern.endsWith("*") ? scope.regionMatches(0, pattern, 0, pattern.length() - 1) : pattern.equals(scope);
+    }
+
     /** Reads only the address to listen on, and does not resolve it. */
     public static InetSocketAddress listen(final Settings settings)
     {

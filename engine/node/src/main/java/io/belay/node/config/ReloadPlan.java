@@ -94,6 +94,7 @@ public final class ReloadPlan
             .distinct().sorted().forEach(this::describe);
         settings = GivenSettings.toSettings(next);
         config = validate();
+        checkGateway(current, loaded);
         if (!after.equals(GivenSettings.of(source.get())))
         {
             throw new ConfigException("the configuration changed while it was read: reload it again when it is complete");
@@ -111,6 +112,23 @@ public final class ReloadPlan
                 throw loaded.wrong("belay.node." + node.name() + ".id", Integer.toString(node.id()), oldId != node.id() ?
                     "changes the id of a node, which is part of its epochs: set it to " + oldId + " again" :
                     "reuses the id of node " + oldName + ", so both could create the same epoch: choose an unused id");
+            }
+        }
+    }
+
+    /** Gateways learn of a reload later than their node, and learn nothing of a change that needs a restart. */
+    private void checkGateway(final Settings current, final Settings loaded)
+    {
+        final Set<String> added = RedisKeys.internalMarkets(loaded);
+        added.removeAll(RedisKeys.internalMarkets(current));
+        for (final String market : added)
+        {
+            final boolean wasKnown = liveMarkets.contains(market) || running.marketSettings().allowsCreation(market);
+            if ((wasKnown && RedisKeys.from(current).isWritable(market)) ||
+                (!RedisKeys.internalMarkets(settings).contains(market) && RedisKeys.from(settings).isWritable(market)))
+            {
+                throw new ConfigException("Redis clients could append to '" + market + "', which is meant for a store or for " +
+                    "files: choose another name, or first narrow " + RedisKeys.WRITE_MARKETS + " and reload all machines");
             }
         }
     }
@@ -217,6 +235,7 @@ public final class ReloadPlan
             final Settings merged = GivenSettings.toSettings(next);
             for (final String market : liveMarkets)
             {
+                findShortenedBackup(old, merged, market, conflicts);
                 for (final String suffix : POLICY)
                 {
                     final String key = MarketSettings.keyOf(merged, market, suffix);
@@ -230,6 +249,28 @@ public final class ReloadPlan
             conflicts.forEach((key) -> next.compute(key, (same, value) -> before.get(key)));
         }
         while (!conflicts.isEmpty());
+    }
+
+    /** Only a market's own key may shorten its backup: the exceptions to a wider key could be in lines that were cut off. */
+    private void findShortenedBackup(final Settings old, final Settings merged, final String market, final Set<String> keys)
+    {
+        for (final String suffix : List.of("cold.keep", "cold.snapshots"))
+        {
+            final String key = MarketSettings.keyOf(merged, market, suffix);
+            if (differs(before, next, key) && !key.equals("belay.market." + market + "." + suffix) &&
+                retained(merged, key, market) < retained(old, MarketSettings.keyOf(old, market, suffix), market))
+            {
+                keys.add(key);
+            }
+        }
+    }
+
+    private long retained(final Settings from, final String key, final String market)
+    {
+        final boolean isCount = key.endsWith(".snapshots");
+        final long value = isCount ? FilesKeys.snapshotsKept(from, key) : FilesKeys.keepMs(from, key);
+
+        return 0 == value && (isCount || running.marketSettings().isPlainStream(market)) ? Long.MAX_VALUE : value;
     }
 
     private static boolean differs(final Map<String, DriverSetting> one, final Map<String, DriverSetting> other, final String key)

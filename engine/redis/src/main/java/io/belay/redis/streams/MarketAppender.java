@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +47,7 @@ final class MarketAppender
     private static final long SHORT_WAITS_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Supplier<BelayClient.Context> contexts;
+    private final Predicate<String> isExpected;
     private final GatewayRuntime runtime;
     private final Listener listener;
     private final Inbox<Append> inbox = new Inbox<>();
@@ -95,8 +97,13 @@ final class MarketAppender
         private long retryNs = System.nanoTime();
     }
 
-    MarketAppender(final Supplier<BelayClient.Context> contexts, final GatewayRuntime runtime, final Listener listener)
+    MarketAppender(
+        final Supplier<BelayClient.Context> contexts,
+        final Predicate<String> isExpected,
+        final GatewayRuntime runtime,
+        final Listener listener)
     {
+        this.isExpected = isExpected;
         this.contexts = contexts;
         this.runtime = runtime;
         this.listener = listener;
@@ -253,7 +260,7 @@ final class MarketAppender
         }
         catch (final BelayException ex)
         {
-            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && unresolved.isEmpty())
+            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && unresolved.isEmpty() && !isExpected.test(name))
             {
                 throw ex;
             }

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -38,6 +39,7 @@ final class ProducerAppender
     private static final long OUTCOME_TIMEOUT_MARGIN_NS = TimeUnit.HOURS.toNanos(1);
 
     private final Supplier<BelayClient.Context> contexts;
+    private final Predicate<String> isExpected;
     private final GatewayRuntime runtime;
     private final MarketAppender.Listener listener;
     private final Inbox<Request> inbox = new Inbox<>();
@@ -89,8 +91,12 @@ final class ProducerAppender
     }
 
     ProducerAppender(
-        final Supplier<BelayClient.Context> contexts, final GatewayRuntime runtime, final MarketAppender.Listener listener)
+        final Supplier<BelayClient.Context> contexts,
+        final Predicate<String> isExpected,
+        final GatewayRuntime runtime,
+        final MarketAppender.Listener listener)
     {
+        this.isExpected = isExpected;
         this.contexts = contexts;
         this.runtime = runtime;
         this.listener = listener;
@@ -258,7 +264,8 @@ final class ProducerAppender
         catch (final BelayException ex)
         {
             problem = ex.getMessage();
-            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && !unsent.isEmpty() && !unsent.peek().isInDoubt)
+            if (BelayException.Code.UNKNOWN_MARKET == ex.code() && !unsent.isEmpty() && !unsent.peek().isInDoubt &&
+                !isExpected.test(unsent.peek().producer.market()))
             {
                 final Request request = unsent.remove();
                 releaseName(request.producer);

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Assigns each recently active producer to a {@link ProducerAppender}. Only the network thread calls it. */
@@ -26,6 +27,7 @@ final class Producers
     private static final int MARKET_UNUSED_NAMES_MAX = 32;
 
     private final Supplier<BelayClient.Context> contexts;
+    private final Predicate<String> isExpected;
     private final GatewayRuntime runtime;
     private final MarketAppender.Listener listener;
     private final List<ProducerAppender> appenders = new ArrayList<>();
@@ -33,8 +35,13 @@ final class Producers
     /** The least recently used comes first. */
     private final Map<Producer, ProducerAppender> appendersByProducer = new LinkedHashMap<>(16, 0.75f, true);
 
-    Producers(final Supplier<BelayClient.Context> contexts, final GatewayRuntime runtime, final MarketAppender.Listener listener)
+    Producers(
+        final Supplier<BelayClient.Context> contexts,
+        final Predicate<String> isExpected,
+        final GatewayRuntime runtime,
+        final MarketAppender.Listener listener)
     {
+        this.isExpected = isExpected;
         this.contexts = contexts;
         this.runtime = runtime;
         this.listener = listener;
@@ -82,7 +89,7 @@ final class Producers
             appendersByProducer.keySet().stream().filter((each) -> market.equals(each.market())).count() >= MARKET_COUNT_MAX;
         if (!isMarketFull && appenders.size() < COUNT_MAX)
         {
-            appenders.add(new ProducerAppender(contexts, runtime, listener));
+            appenders.add(new ProducerAppender(contexts, isExpected, runtime, listener));
             return appenders.get(appenders.size() - 1);
         }
 

@@ -74,14 +74,14 @@ public final class StreamCommands
         this.writable = writable;
         this.clients = clients;
         this.runtime = runtime;
-        producers = new Producers(clients, runtime, this::onCommitted);
+        producers = new Producers(clients, this::isExpected, runtime, this::onCommitted);
         idLookups = new IdLookups(source, runtime);
         reader = new StreamReader(source, new CursorCache(), readable, runtime);
         for (final String market : new TreeSet<>(writable.names()))
         {
             if (appenders.size() < APPENDERS_MAX)
             {
-                appenders.add(new MarketAppender(clients, runtime, this::onCommitted));
+                appenders.add(new MarketAppender(clients, this::isExpected, runtime, this::onCommitted));
             }
 
             appendersByMarket.put(market, appenders.get(appendersByMarket.size() % APPENDERS_MAX));
@@ -102,6 +102,12 @@ public final class StreamCommands
         appenders.forEach(MarketAppender::replaceClient);
     }
 
+    /** Returns whether an append waits for a market that the node lacks, as it does for one without an owner. */
+    private boolean isExpected(final String market)
+    {
+        return writable.names().contains(market);
+    }
+
     /** A market always gets the same appender, which keeps its frames in order. */
     private MarketAppender appenderOf(final String market)
     {
@@ -114,7 +120,7 @@ public final class StreamCommands
         final int index = Math.floorMod(market.hashCode(), LATE_APPENDERS);
         if (null == lateAppenders[index])
         {
-            lateAppenders[index] = new MarketAppender(clients, runtime, this::onCommitted);
+            lateAppenders[index] = new MarketAppender(clients, this::isExpected, runtime, this::onCommitted);
             appenders.add(lateAppenders[index]);
         }
 

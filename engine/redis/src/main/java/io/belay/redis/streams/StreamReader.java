@@ -165,7 +165,14 @@ final class StreamReader
             if (!missing.isEmpty() && !tails.add(missing))
             {
                 reads.remove();
-                read.job.complete(ExposedMarkets.unknown(marketsWithoutTail(read)));
+                if (readable.names().containsAll(missing))
+                {
+                    read.job.failTemporarily("the node has no market " + String.join(" or ", missing));
+                }
+                else
+                {
+                    read.job.complete(ExposedMarkets.unknown(marketsWithoutTail(read)));
+                }
             }
         }
     }
