@@ -52,7 +52,7 @@ final class PackageCycles
         belongIn(
             "io.belay.node.config", "io.belay.node", "ConfigException", "CoordinatorConfig", "NodeConfig", "NodeFailure",
             "NodeRefusedException", "NodeScheduling", "FollowerKeys", "MachineKeys", "ServiceKeys", "SettingForm",
-            "ReloadableConfig", "Settings"),
+            "Settings"),
         belongIn("io.belay.node.runtime", "io.belay.node", "Node", "NodeCoordinator"),
         belongIn(
             "io.belay.node.status", "io.belay.node", "MarketBackup", "MarketField", "MarketFollower", "MarketTable",

@@ -18,6 +18,7 @@ import io.belay.journal.internal.JournalPool;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.FilesKeys;
+import io.belay.node.config.InterfaceMtu;
 import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
 import io.belay.node.config.RedisKeys;

@@ -1,4 +1,4 @@
-package io.belay.node;
+package io.belay.node.config;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,14 +9,14 @@ import io.belay.transport.HostAddress;
 import io.belay.transport.internal.DatagramSize;
 
 /** Fits the default size of the datagrams between nodes to this machine's network interfaces. Sends and resolves nothing. */
-final class InterfaceMtu
+public final class InterfaceMtu
 {
     private InterfaceMtu()
     {
     }
 
     /** Returns the size for Ethernet, or less if an interface with a smaller MTU, such as a tunnel, may lead to a node. */
-    static int datagramBytes(final Stream<String> endpoints)
+    public static int datagramBytes(final Stream<String> endpoints)
     {
         return endpoints.filter((endpoint) -> !DatagramSize.isLoopback(endpoint))
             .mapToInt(InterfaceMtu::datagramBytesTo).min().orElse(DatagramSize.ETHERNET_BYTES);
