@@ -61,6 +61,12 @@ abstract class MarketChange
         return false;
     }
 
+    /** Returns the result of a command that is complete. */
+    MarketResult describe()
+    {
+        return service.commands().describe(markets);
+    }
+
     /** Called once, when the result is known. */
     void onEnd()
     {
@@ -164,7 +170,7 @@ abstract class MarketChange
 
         if (unfinished.isEmpty())
         {
-            end(service.commands().describe(markets));
+            end(describe());
         }
 
         return count;

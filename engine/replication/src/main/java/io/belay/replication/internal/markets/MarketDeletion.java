@@ -81,10 +81,28 @@ final class MarketDeletion extends MarketChange
     private String pollNode(final int nodeId, final Map<Long, Long> lastTxids, final long nowNs)
     {
         final MarketUseSurvey.Inquiry inquiry =
-            inquiries.computeIfAbsent(nodeId, (id) -> service.survey.new Inquiry(id, lastTxids));
+            inquiries.computeIfAbsent(nodeId, (id) -> service.survey.new Inquiry(id, storedAt(id, lastTxids)));
         isPreparing &= !inquiry.isUsed();
 
         return inquiry.poll(nowNs);
+    }
+
+    /**
+     * Omits the markets of which a node is a spare: it never receives their frames, so its readers would wait for ever. The owner
+     * decides that, because a node that is joining does not know yet that it is the standby.
+     */
+    private Map<Long, Long> storedAt(final int nodeId, final Map<Long, Long> lastTxids)
+    {
+        final Map<Long, Long> stored = new LinkedHashMap<>(lastTxids);
+        stored.keySet().removeIf((marketId) ->
+        {
+            final ListedMarket market = directory.market(marketId);
+
+            return nodeId != service.self.nodeId() && nodeId != market.standbyNodeId() &&
+                !market.memberNodeIds().contains(nodeId);
+        });
+
+        return stored;
     }
 
     private String obstacleAtMembers(final MarketRecord market)

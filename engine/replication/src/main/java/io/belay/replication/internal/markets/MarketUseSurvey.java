@@ -127,15 +127,8 @@ final class MarketUseSurvey
         {
             final Map<Long, Long> lastTxids = new HashMap<>();
             request.markets().forEach((each) -> lastTxids.put(each.marketId(), each.lastTxid()));
-            lastTxids.keySet().removeIf((marketId) -> !isStoredHere(directory.market(marketId)));
             evaluate(request.fromNodeId(), request.correlationId(), lastTxids);
         }
-    }
-
-    /** A spare never receives the market's frames, so its readers would wait for ever. */
-    private boolean isStoredHere(final ListedMarket market)
-    {
-        return null != market && (nodeId == market.standbyNodeId() || market.memberNodeIds().contains(nodeId));
     }
 
     private void evaluate(final int ownerNodeId, final long correlationId, final Map<Long, Long> lastTxids)
