@@ -127,7 +127,17 @@ enum Act
     FOLLOWER_WORK(120, true, SimActs::feedFollowers, Mix::hasFollowers),
     DISTURBED_FOLLOWER(40, false, (acts) -> acts.network().disturbFollowers(), Mix::hasFollowers),
     /** Without this, a follower would rarely be current when a replica fails. */
-    HEALED_FOLLOWERS(8, true, SimActs::repair, Mix::hasFollowers);
+    HEALED_FOLLOWERS(8, true, SimActs::repair, Mix::hasFollowers),
+    /** One thread of one node polls its task queue. */
+    MARKET_TASKS(80, true, (acts) -> acts.markets().pollQueue(), Mix::changesMarkets),
+    MARKET_COMMAND(50, true, (acts) -> acts.markets().command(), Mix::changesMarkets),
+    DISTURBED_MARKET_CHANGE(20, true, (acts) -> acts.markets().disturbHost(), Mix::changesMarkets),
+    DISTURBED_PEERS(40, false, (acts) -> acts.network().disturbPeers(), Mix::changesMarkets),
+    EDITED_DEFAULTS(6, false, (acts) -> acts.markets().editDefaults(), Mix::changesMarkets),
+    NAMED_READER(10, false, (acts) -> acts.markets().moveReader(), Mix::changesMarkets),
+    EMPTIED_NODE(12, false, (acts) -> acts.markets().replaceDisk(), Mix::changesMarkets),
+    /** Without this, most commands would be refused because a replica is down. */
+    RECOVERY(12, true, SimActs::recover, Mix::changesMarkets);
 
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimActs.
     final Consumer<SimActs> run;
@@ -192,7 +202,7 @@ enum Act
         return switch (this)
         {
             case WORK, APPENDS, APPENDS_AGAIN, MOMENT, BEATS, ROUND, TIMEOUT, ABSENCE, COLD_WORK, PULL_WORK,
-                BACKUP_WORK, FOLLOWER_WORK -> true;
+                BACKUP_WORK, FOLLOWER_WORK, MARKET_TASKS, MARKET_COMMAND, RECOVERY -> true;
             case STORE_WORK, STORE_USE, SHARD_USE, SHARD_CHANGE, REPAIR, SHARD_REPLICA_START, RUNNER_USE, RUNNER_REPAIR -> true;
             default -> false;
         };

@@ -98,7 +98,11 @@ enum Mix
     /** Like KV_ARBITER, with a follower that has a replica too, and a minimum W of 2. */
     KV_FOLLOWERS(3),
     /** Like RUNNER_ARBITER, with two followers that have replicas too, and a minimum W of 2. */
-    RUNNER_FOLLOWERS(4);
+    RUNNER_FOLLOWERS(4),
+    /** Like RESTARTS, but operators create, close and delete markets, and replace disks. */
+    MARKETS(2),
+    /** Like MARKETS, with coordinators, and a third node that follows most markets. */
+    MARKETS_FOLLOWERS(3);
 
     private static final List<Mix> CLUSTERS = Stream.of(values())
         .filter((mix) -> mix.hasNodes() && TRADERS != mix && COLD != mix && BACKUPS != mix && !mix.failsOver())
@@ -134,13 +138,14 @@ enum Mix
     boolean isArbitrated()
     {
         return ARBITER == this || replacesStandbys() || HELD_ARBITER == this || KV_ARBITER == this ||
-            RUNNER_ARBITER == this || FOLLOWERS == this || KV_FOLLOWERS == this || RUNNER_FOLLOWERS == this;
+            RUNNER_ARBITER == this || FOLLOWERS == this || KV_FOLLOWERS == this || RUNNER_FOLLOWERS == this ||
+            MARKETS_FOLLOWERS == this;
     }
 
     /** Returns whether a disk may lose fsynced data. */
     boolean losesDisks()
     {
-        return ONE_WAY == this || DAMAGED_DISKS == this || destroysDisks() || storesSnapshots();
+        return ONE_WAY == this || DAMAGED_DISKS == this || destroysDisks() || storesSnapshots() || changesMarkets();
     }
 
     /** Returns whether the disk of an owner may be destroyed, so that an operator must force a promotion. */
@@ -157,7 +162,7 @@ enum Mix
     boolean stopsNodes()
     {
         return RESTARTS == this || asksForHeld() || KV == this || SHARDS == this || RUNNER == this || comparesClocks() ||
-            FOLLOWERS == this || FOLLOWERS_SITES == this;
+            FOLLOWERS == this || FOLLOWERS_SITES == this || changesMarkets();
     }
 
     /** Returns whether there are trading processes that use the production client. */
@@ -214,7 +219,7 @@ enum Mix
     /** Returns whether the nodes announce forced promotions, as in production. The others lack that to keep their runs stable. */
     boolean fences()
     {
-        return FOUR_NODES == this || LOST_DISKS == this || COLD == this || hasFollowers();
+        return FOUR_NODES == this || LOST_DISKS == this || COLD == this || hasFollowers() || changesMarkets();
     }
 
     /** Returns whether the first market is the log of a replicated state machine. */
@@ -238,7 +243,22 @@ enum Mix
     boolean hasFollowers()
     {
         return FOLLOWERS == this || FOLLOWERS_SITES == this || FOLLOWERS_SNAPSHOTS == this || KV_FOLLOWERS == this ||
-            RUNNER_FOLLOWERS == this || FOLLOWERS_STREAMS == this || FOLLOWERS_LOST_DISKS == this;
+            RUNNER_FOLLOWERS == this || FOLLOWERS_STREAMS == this || FOLLOWERS_LOST_DISKS == this || MARKETS_FOLLOWERS == this;
+    }
+
+    /** Returns whether the nodes have a market list, as in production. The other mixes lack it to keep their runs stable. */
+    boolean changesMarkets()
+    {
+        return MARKETS == this || MARKETS_FOLLOWERS == this;
+    }
+
+    /**
+     * Returns whether production clients learn of no features, as with an earlier release. That keeps the runs stable in which
+     * they need none. BATCHES and the mixes with state machines cover the negotiation.
+     */
+    boolean dropsFeatureProbes()
+    {
+        return BATCHES != this && !hasRunner();
     }
 
     /** Returns the lowest W at which the markets commit. */

@@ -146,6 +146,18 @@ enum Property
     FOLLOWED("followers catch up once faults are healed"),
     /** With a minimum W of 2, a frame is acknowledged, reported as committed or delivered only once it has been on two disks. */
     TWO_DISKS("nothing depends on one disk"),
+    /** Every replica of an epoch has stored the record of a created market, and a stored state only advances. */
+    LISTED("replicas store a market's record before its epochs"),
+    /** A created market begins at its recorded owner, whatever the settings say. Two placements close it. */
+    PLACED("the record fixes a market's first placement"),
+    /** The last txid that a close reports is committed, and no later one ever is. */
+    FINAL("a closed market never grows"),
+    /** Only an operator deletes a market, after it is closed and, unless forced, once no reader or follower needs it. */
+    NEEDED("no market is deleted while it is needed"),
+    /** A node that has stored a tombstone never starts that market, even if it is configured. */
+    GONE("a deleted market stays deleted"),
+    /** Once all faults are healed, all nodes have the same list and run its markets, and repeated commands succeed. */
+    AGREED("market lists agree once faults are healed"),
     /** No agent reaches an impossible state. */
     SANE("no agent reaches an impossible state"),
     /** No {@code assert} statement of the product fails. */

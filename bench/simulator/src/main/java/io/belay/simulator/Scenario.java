@@ -242,7 +242,37 @@ enum Scenario
     /** OWNED: a mover dies between the RELEASE and the ACQUIRE. */
     SHARD_MOVER_DIES_AFTER_THE_RELEASE(Mix.SHARDS, (script) -> script.shards().dieAfterTheRelease()),
     /** OWNED: a mover sends its RELEASE after another mover has cancelled the transfer. */
-    SHARD_SLOW_MOVER(Mix.SHARDS, (script) -> script.shards().continueAfterATakeover());
+    SHARD_SLOW_MOVER(Mix.SHARDS, (script) -> script.shards().continueAfterATakeover()),
+    /** LISTED: the standby's fsync of a new record takes longer than the start of an epoch. */
+    MARKET_CREATED_WITH_A_SLOW_STANDBY(Mix.MARKETS, (script) -> script.markets().createWithASlowStandby()),
+    /** PLACED: the owner dies once it has stored a record, and restarts with another default placement. */
+    MARKET_DEFAULTS_EDITED(Mix.MARKETS, (script) -> script.markets().editDefaultsDuringACreation()),
+    /** PLACED: two nodes create the same name at once, each as its owner. */
+    MARKET_CREATED_TWICE(Mix.MARKETS, (script) -> script.markets().createAtTwoNodes()),
+    /** FINAL: the record of a close overtakes a frame. */
+    MARKET_CLOSED_DURING_AN_APPEND(Mix.MARKETS, (script) -> script.markets().closeWithAnAppendInFlight()),
+    /** FINAL: the standby takes over before it has stored a close. */
+    MARKET_CLOSED_WITHOUT_THE_STANDBY(Mix.MARKETS, (script) -> script.markets().closeWithoutTheStandby()),
+    /** FINAL: the standby confirms a close after it has taken over and accepted an append. */
+    MARKET_CLOSED_AT_A_DEPOSED_OWNER(Mix.MARKETS, (script) -> script.markets().closeAtADeposedOwner()),
+    /** FINAL: an emptied owner restores the log of a closed market before it has the list. */
+    MARKET_CLOSED_AND_OWNER_EMPTIED(Mix.MARKETS, (script) -> script.markets().replaceTheOwnersDisk()),
+    /** FINAL and NEEDED: an emptied standby announces an empty list, and the owner dies before they have merged. */
+    MARKET_CLOSED_AND_STANDBY_EMPTIED(Mix.MARKETS, (script) -> script.markets().replaceTheStandbysDisk()),
+    /** S9 and FINAL: a stored append is retried after a close, and a new one follows a restart. */
+    MARKET_CLOSED_BEFORE_A_RETRY(Mix.MARKETS, (script) -> script.markets().retryAfterAClose()),
+    /** GONE: a node misses two deletions, and a name is created again, as in nats-io/nats-server#8413. */
+    MARKET_DELETED_WITHOUT_A_NODE(Mix.MARKETS, (script) -> script.markets().deleteWhileANodeIsAway()),
+    /** FINAL: a replaced owner asks for the permit of a market that the coordinators have forgotten. */
+    MARKET_DELETED_WITHOUT_ITS_OLD_OWNER(
+        Mix.MARKETS_FOLLOWERS, (script) -> script.markets().returnAfterADeletion(SimWorld.ALPHA)),
+    /** FINAL: the same for a replaced standby. */
+    MARKET_DELETED_WITHOUT_ITS_OLD_STANDBY(
+        Mix.MARKETS_FOLLOWERS, (script) -> script.markets().returnAfterADeletion(SimWorld.BETA)),
+    /** NEEDED: a named reader beside the standby is behind. */
+    MARKET_DELETED_BEFORE_A_READER(Mix.MARKETS, (script) -> script.markets().deleteBeforeAReader()),
+    /** NEEDED: a follower lacks the last frame. */
+    MARKET_DELETED_BEFORE_A_FOLLOWER(Mix.MARKETS_FOLLOWERS, (script) -> script.markets().deleteBeforeAFollower());
 
     private final Mix mix;
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.

@@ -138,6 +138,11 @@ final class SimActs
         return network;
     }
 
+    SimMarketActs markets()
+    {
+        return new SimMarketActs(world);
+    }
+
     SimDamage damage()
     {
         return new SimDamage(world);
@@ -690,6 +695,13 @@ final class SimActs
         random.seed(world.seed());
         world.endFaults();
         repair();
+    }
+
+    /** Heals the present faults, and gives the markets some time to become live. */
+    void recover()
+    {
+        repair();
+        timeout();
     }
 
     /** Heals the present faults of nodes and the network. */

@@ -415,6 +415,10 @@ final class SimClient
             world.wire().assertDurable(append, node, outcome.w());
             append.w = outcome.w();
         }
+        else if (null != world.marketList() && RefusalCode.BAD_REQUEST == code && this == append.client)
+        {
+            world.marketList().checks.onRefused(node, append); // This client does not announce that it knows MARKET_CLOSED.
+        }
     }
 
     @Override

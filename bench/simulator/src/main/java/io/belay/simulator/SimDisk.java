@@ -1,18 +1,20 @@
 package io.belay.simulator;
 
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
-
 import io.belay.journal.JournalReader;
 import io.belay.journal.MemoryJournal;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.replication.internal.fencing.HistoryFence;
 import io.belay.wire.Entry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The disk of a simulated node. Fsynced entries survive every crash of the process, unless a disk fault is injected.
@@ -25,6 +27,10 @@ final class SimDisk
     final NavigableSet<Long> unreadable = new TreeSet<>();
     /** The stored fences, by market id. */
     final Map<Long, HistoryFence> fences = new TreeMap<>();
+    /** The stored market list, by market id. */
+    final Map<Long, MarketRecord> marketRecords = new TreeMap<>();
+    /** The markets in which a named reader of this machine is behind. */
+    final Set<Long> neededMarketIds = new TreeSet<>();
 
     /** Whether a test lets this disk fill up within a batch, as the mix BATCHES does. */
     boolean tearsBatches;
@@ -46,6 +52,11 @@ final class SimDisk
     Path snapshots()
     {
         return snapshots;
+    }
+
+    boolean isDeleted(final long marketId)
+    {
+        return marketRecords.containsKey(marketId) && marketRecords.get(marketId).isDeleted();
     }
 
     MemoryJournal journal()

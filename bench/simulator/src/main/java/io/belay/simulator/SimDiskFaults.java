@@ -108,20 +108,22 @@ final class SimDiskFaults
     /** Returns whether all data of a node is on another disk, so that its markets can continue without it. */
     boolean isSpare(final SimNode node)
     {
-        return world.markets().stream().allMatch((market) ->
+        return world.markets().stream().allMatch((market) -> isSpare(node, market));
+    }
+
+    boolean isSpare(final SimNode node, final MarketDefinition market)
+    {
+        final List<OwnerView> owners = world.ownersOf(market.marketId());
+        if (1 != owners.size() || OwnerState.LIVE != owners.get(0).state())
         {
-            final List<OwnerView> owners = world.ownersOf(market.marketId());
-            if (1 != owners.size() || OwnerState.LIVE != owners.get(0).state())
-            {
-                return false;
-            }
+            return false;
+        }
 
-            final OwnerView owner = owners.get(0);
-            final List<Integer> holders = world.holders(market.marketId(), owner.epoch());
+        final OwnerView owner = owners.get(0);
+        final List<Integer> holders = world.holders(market.marketId(), owner.epoch());
 
-            return !holders.contains(node.nodeId) || (holders.size() > 1 && holders.stream().allMatch((nodeId) ->
-                owner.position() == world.durable(nodeId).lastPosition(world.ledger().market(market.marketId()))));
-        });
+        return !holders.contains(node.nodeId) || (holders.size() > 1 && holders.stream().allMatch((nodeId) ->
+            owner.position() == world.durable(nodeId).lastPosition(world.ledger().market(market.marketId()))));
     }
 
     SimNode otherHolder(final MarketDefinition market, final SimNode node)

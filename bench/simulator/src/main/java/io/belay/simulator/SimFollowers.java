@@ -1,5 +1,6 @@
 package io.belay.simulator;
 
+import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.internal.follower.FollowerClient;
 import io.belay.sbe.repair.FollowerEntriesDecoder;
@@ -78,9 +79,10 @@ final class SimFollowers
 
     private static String findLagging(final SimWorld world)
     {
-        for (final SimMarket market : world.ledger().markets())
+        for (final MarketDefinition definition : world.markets().stream().filter(MarketDefinition::hasFollowers).toList())
         {
-            final long marketId = market.definition.marketId();
+            final long marketId = definition.marketId();
+            final SimMarket market = world.ledger().market(marketId);
             final List<OwnerView> owners = world.ownersOf(marketId);
             final List<SimEntry> committed = market.committed(world);
             for (final SimNode node : world.nodes())

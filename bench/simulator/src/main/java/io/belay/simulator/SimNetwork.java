@@ -202,6 +202,11 @@ final class SimNetwork
         return lanesToAll(this::snapshotsTo);
     }
 
+    List<SimReceiver.Lane> peerLanes()
+    {
+        return lanesToAll(this::peersTo);
+    }
+
     List<SimReceiver.Lane> appendLanes()
     {
         return lanesToAll(this::appendsTo);

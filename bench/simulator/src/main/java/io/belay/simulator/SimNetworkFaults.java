@@ -121,6 +121,11 @@ final class SimNetworkFaults
         disturbTransfer(random.any(world.network().snapshotLanes()));
     }
 
+    void disturbPeers()
+    {
+        disturbTransfer(random.any(world.network().peerLanes()));
+    }
+
     void disturbRepairs()
     {
         disturbTransfer(random.any(world.network().repairLanes()));
@@ -295,6 +300,10 @@ final class SimNetworkFaults
         world.network().repairLanes().forEach(SimNetworkFaults::heal);
         world.network().followerLanes().forEach(SimNetworkFaults::heal);
         world.nodes().forEach((node) -> world.network().followerEntriesTo(node.nodeId).sources().forEach((s) -> s.block(false)));
+        if (world.mix().changesMarkets())
+        {
+            world.network().peerLanes().forEach(SimNetworkFaults::heal);
+        }
     }
 
     private static void heal(final SimReceiver.Lane lane)

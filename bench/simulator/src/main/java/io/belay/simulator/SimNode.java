@@ -1,12 +1,5 @@
 package io.belay.simulator;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.journal.MarketHistory;
@@ -23,7 +16,6 @@ import io.belay.replication.internal.clock.ClockGuard;
 import io.belay.replication.internal.clock.NodeClocks;
 import io.belay.replication.internal.fencing.DurableFences;
 import io.belay.replication.internal.follower.FollowerStreams;
-import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.internal.machine.LocalMachine;
 import io.belay.replication.log.OwnerConfig;
 import io.belay.sbe.group.FileFate;
@@ -31,6 +23,13 @@ import io.belay.transport.InboundStream;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.SourceListener;
 import org.agrona.DirectBuffer;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * One simulated node: the production agents on simulated streams, with their own disk and clocks.
@@ -91,7 +90,7 @@ final class SimNode
     private SimRepairs repairs;
     private DurableFences fences;
     private int storedFenceCount;
-    private FollowerFeedAgent followerFeed;
+    private SimMarketHost marketHost;
 
     SimNode(final int nodeId, final SimWorld world, final long nanoOffset)
     {
@@ -193,11 +192,31 @@ final class SimNode
 
     void stepFollowerFeed()
     {
-        if (null != owner && null != followerFeed && world.nowNs() >= pauseEndNs && world.nowNs() >= journalPauseEndNs)
+        if (null != owner && null != replication.followerFeed() && isAwake(true))
         {
             world.tally().steps++;
-            followerFeed.doWork();
+            replication.followerFeed().doWork();
         }
+    }
+
+    /** Returns whether a thread of the process is neither paused nor waiting for the disk. */
+    boolean isAwake(final boolean usesDisk)
+    {
+        return world.nowNs() >= pauseEndNs && (!usesDisk || world.nowNs() >= journalPauseEndNs);
+    }
+
+    void stepTasks()
+    {
+        if (null != marketHost)
+        {
+            marketHost.queues.forEach(marketHost::poll);
+        }
+    }
+
+    /** Returns the control thread, or null if the process is down or the mix has fixed markets. */
+    SimMarketHost marketHost()
+    {
+        return marketHost;
     }
 
     /** Returns the node's snapshots, or null if the process is down or the mix has no snapshots. */
@@ -229,6 +248,10 @@ final class SimNode
         pauseEndNs = 0;
         journalPauseEndNs = 0;
         isWallStopped = false;
+        if (null != marketHost)
+        {
+            marketHost.heal();
+        }
     }
 
     boolean owns(final long marketId)
@@ -331,21 +354,38 @@ final class SimNode
         replication.connect(names);
         enableFencing();
         repairs = Mix.REPAIRS == world.mix() ? connectRepairs() : null;
+        if (world.mix().changesMarkets())
+        {
+            marketHost = new SimMarketHost(world, this, replication, null == arbiter ? (marketId) -> { } : arbiter::forgetMarket);
+        }
+        else
+        {
+            addFixedMarkets();
+        }
+
+        world.nodes().forEach((node) -> replication.site(node.nodeId, node.site));
+        replication.enableFollowers(new SimStreams());
+        if (null != marketHost)
+        {
+            marketHost.startAll();
+        }
+
+        world.leases().onStart(this, replication);
+        replication.open();
+        if (null != snapshots)
+        {
+            world.markets().forEach((market) -> arbiter.files().onChange(market.marketId(), FileFate.MISSING));
+        }
+    }
+
+    private void addFixedMarkets()
+    {
         for (final MarketDefinition market : world.markets().stream().filter((each) -> !each.equals(unlistedMarket)).toList())
         {
             final MarketHistory history = disk.journal().markets().getOrCreate(market.marketId());
             final Replication.Views views = replication.addMarket(market.keptAs(history));
             owned.put(market.marketId(), views.owner());
             replicas.put(market.marketId(), views.replica());
-        }
-
-        world.nodes().forEach((node) -> replication.site(node.nodeId, node.site));
-        followerFeed = replication.enableFollowers(new SimStreams());
-        world.leases().onStart(this, replication);
-        replication.open();
-        if (null != snapshots)
-        {
-            world.markets().forEach((market) -> arbiter.files().onChange(market.marketId(), FileFate.MISSING));
         }
     }
 
@@ -548,6 +588,7 @@ final class SimNode
         close();
         leaveEndNs = 0;
         owner = null;
+        marketHost = null;
         journal = null;
         owned.clear();
         replicas.clear();

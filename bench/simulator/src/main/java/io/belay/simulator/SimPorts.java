@@ -1,12 +1,17 @@
 package io.belay.simulator;
 
-import java.util.ArrayList;
-import java.util.List;
-
+import io.belay.sbe.client.MessageHeaderDecoder;
+import io.belay.sbe.client.OpenMarketDecoder;
 import io.belay.transport.NodeConnection;
 import io.belay.transport.NodeCounter;
 import io.belay.transport.Nodes;
 import io.belay.transport.SourceListener;
+import io.belay.wire.Entry;
+import io.belay.wire.MarketId;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A trading process's view of the nodes on its machine, and its streams to and from them. These model IPC: no message is lost,
@@ -67,10 +72,23 @@ final class SimPorts implements Nodes
             world.network().appendsTo(node.nodeId).open(node.nodeId, (message) -> {}),
             answers,
             answers.listen(node.nodeId, listener, SimReceiver.ALL_SOURCES));
+        if (world.mix().dropsFeatureProbes())
+        {
+            port.requests.drop(SimPorts::isFeatureProbe);
+        }
+
         ports.add(port);
         world.trace(() -> "a trading process opens stream " + port.requests.sourceId() + " to " + node);
 
         return new NodeConnection(counter, port.requests, port.receiver, streamId);
+    }
+
+    private static boolean isFeatureProbe(final byte[] message)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(message);
+
+        return OpenMarketDecoder.TEMPLATE_ID == Entry.templateId(buffer, 0) &&
+            MarketId.NONE == new OpenMarketDecoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder()).marketId();
     }
 
     /** Opens the stream on which a node sends the client's outcomes. */

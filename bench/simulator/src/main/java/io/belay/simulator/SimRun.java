@@ -1,13 +1,15 @@
 package io.belay.simulator;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import io.belay.coordination.DegradedPermit;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.OwnerView;
 import io.belay.replication.log.OwnerState;
+import io.belay.sbe.client.OutcomeKind;
 import io.belay.wire.Epoch;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * One complete simulation run. It executes the steps of a schedule, heals all faults, and then checks that every market accepts
@@ -154,6 +156,12 @@ final class SimRun
             world.runner().heal();
             return;
         }
+
+        if (world.mix().changesMarkets())
+        {
+            acts.markets().heal();
+        }
+
         checkHealed();
         if (world.mix().storesSnapshots())
         {
@@ -174,6 +182,11 @@ final class SimRun
         {
             new SimFailover(world).run();
             checkHealed();
+        }
+
+        if (world.mix().changesMarkets())
+        {
+            acts.markets().deleteAll();
         }
 
         if (null != acts.cold())
@@ -251,7 +264,7 @@ final class SimRun
         Property.S9.checkEqual(List.of(), world.ledger().unanswered(), () -> "appends without an outcome");
         appendAgain();
         List.copyOf(world.traders()).forEach(SimTrader::checkHealed);
-        world.ledger().markets().forEach(this::checkJournals);
+        world.markets().forEach((market) -> checkJournals(world.ledger().market(market.marketId())));
         SimFollowers.checkCaughtUp(world);
     }
 
@@ -299,7 +312,7 @@ final class SimRun
             world.ownersOf(market.marketId()).get(0).epoch() == degradedPermit.replicaSet().epoch();
     }
 
-    /** Checks that old and new clients can fill their whole window, and that all those appends become durable. */
+    /** Checks that old and new clients can fill their whole window, and that open markets make all of it durable. */
     private void appendAgain()
     {
         world.nodes().forEach(world::addClient);
@@ -323,8 +336,9 @@ final class SimRun
 
         world.roundsUntil(ANSWER_ROUNDS_MAX, appends.get(SimNode.CLIENT_WINDOW - 1)::isAnswered);
 
-        appends.forEach(
-            (append) -> Property.ALIVE.check(append.isDurable() || client.isOutlived(), append::toString));
+        final MarketRecord stored = client.node.disk.marketRecords.get(marketId);
+        final OutcomeKind expected = null == stored || stored.isOpen() ? OutcomeKind.DURABLE : OutcomeKind.REFUSED;
+        appends.forEach((append) -> Property.ALIVE.check(expected == append.outcome || client.isOutlived(), append::toString));
     }
 
     private void checkJournals(final SimMarket market)

@@ -68,6 +68,12 @@ final class SimScript
         return new SimFollowerScript(world);
     }
 
+    /** Returns the steps of the scenarios about the market list. */
+    SimMarketScript markets()
+    {
+        return new SimMarketScript(world);
+    }
+
     /** Returns the steps of the scenarios about the site commands. */
     SimSiteScript sites()
     {

@@ -1,8 +1,9 @@
 package io.belay.simulator;
 
-import java.util.function.Consumer;
-
 import io.belay.transport.QueuedOutboundStream;
+
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * One source of a simulated channel. An observer is called for each message as it is sent.
@@ -16,6 +17,7 @@ final class SimStream extends QueuedOutboundStream
     private final SimChannel channel;
     private final int sourceId;
     private final Consumer<byte[]> observer;
+    private Predicate<byte[]> isDropped = (message) -> false;
     private boolean isBlocked;
     private boolean isConnected = true;
     private boolean isClosed;
@@ -32,6 +34,12 @@ final class SimStream extends QueuedOutboundStream
     void block(final boolean value)
     {
         isBlocked = value;
+    }
+
+    /** Discards some messages as if they had never been sent. */
+    void drop(final Predicate<byte[]> predicate)
+    {
+        isDropped = predicate;
     }
 
     /** Disconnects the receiver permanently. */
@@ -54,8 +62,11 @@ final class SimStream extends QueuedOutboundStream
     @Override
     protected void send(final byte[] message)
     {
-        observer.accept(message);
-        channel.carry(this, message);
+        if (!isDropped.test(message))
+        {
+            observer.accept(message);
+            channel.carry(this, message);
+        }
     }
 
     @Override

@@ -123,6 +123,10 @@ final class SimWire
             final SimEpoch before = market.epoch(world.durable(owner.nodeId).lastEpoch(market));
             Property.S16.check(null == before || before.makerInstance == owner.instance || Hlc.millis(entry.hlc) > ceilingMs,
                 () -> entry + " has a timestamp below the clock ceiling " + ceilingMs + " of an earlier owner");
+            if (null != world.marketList())
+            {
+                world.marketList().checks.onEpochStart(market, entry);
+            }
         }
         else
         {

@@ -59,6 +59,7 @@ final class SimWorld implements AutoCloseable
     private final SimShardedStore shardedStore;
     private final SimRunner runner;
     private final SimLeases leases;
+    private final SimMarketList marketList;
     private long nowNs = 1;
     private boolean isLossy;
     private boolean isCalm;
@@ -77,6 +78,7 @@ final class SimWorld implements AutoCloseable
             mix.storesSnapshots() ? new SimCoordinators(this, new SimRandom(~seed)) : null;
         network = new SimNetwork(random, trace, IntStream.rangeClosed(1, mix.nodeCount).toArray());
         addMarkets();
+        marketList = mix.changesMarkets() ? new SimMarketList(this) : null;
         markets.forEach(ledger::add);
         if (mix.isOperated())
         {
@@ -108,7 +110,7 @@ final class SimWorld implements AutoCloseable
         }
 
         addMarket("ETH-USD", ALPHA, BETA);
-        if (Mix.DAMAGED_DISKS != mix && !mix.storesSnapshots())
+        if (Mix.DAMAGED_DISKS != mix && !mix.storesSnapshots() && !mix.changesMarkets())
         {
             addMarket("SOL-USD", ALPHA, SimNode.NO_NODE);
         }
@@ -300,6 +302,12 @@ final class SimWorld implements AutoCloseable
             (null == shardedStore || shardedStore.acceptsPlainAppends(marketId));
     }
 
+    /** Returns the operators of the market list, or null if the mix has fixed markets. */
+    SimMarketList marketList()
+    {
+        return marketList;
+    }
+
     SimLeases leases()
     {
         return leases;
@@ -470,6 +478,7 @@ final class SimWorld implements AutoCloseable
             node.stepJournal();
             node.stepSnapshots();
             node.stepFollowerFeed();
+            node.stepTasks();
         }
 
         traders.forEach(SimTrader::step);
@@ -530,14 +539,15 @@ final class SimWorld implements AutoCloseable
     }
 
     /**
-     * Returns the readers. There are none if operators accept the loss of committed frames, or if replicas read instead.
+     * Returns the readers. There are none if operators accept the loss of committed frames, if markets change, or if
+     * replicas read instead.
      */
     List<SimReader> readers()
     {
         if (null == readers)
         {
-            readers = mix.destroysDisks() || null != store || null != shardedStore || null != runner ? List.of() :
-                List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
+            readers = mix.destroysDisks() || mix.changesMarkets() || null != store || null != shardedStore || null != runner ?
+                List.of() : List.of(new SimFollower(this), new SimRemoteReader(this), new SimJournalingReader(this));
         }
 
         return readers;
@@ -559,6 +569,10 @@ final class SimWorld implements AutoCloseable
             runner.history.checkOutputs();
         }
 
+        if (null != marketList)
+        {
+            marketList.check();
+        }
 
         nodes.forEach((node) -> node.owned.values().forEach((view) -> traceStateChange(node, view)));
     }

@@ -48,6 +48,8 @@ final class Tally
     final Map<String, Long> storeAnswers = new TreeMap<>();
     /** Number of events of a replicated state machine, by kind. */
     final Map<String, Long> runnerEvents = new TreeMap<>();
+    /** The stored records, and the results of the commands on the market list while there were faults. */
+    final Map<String, Long> marketEvents = new TreeMap<>();
 
     void add(final Tally other)
     {
@@ -72,6 +74,7 @@ final class Tally
         other.commands.forEach((ending, count) -> commands.merge(ending, count, Long::sum));
         other.storeAnswers.forEach((kind, count) -> storeAnswers.merge(kind, count, Long::sum));
         other.runnerEvents.forEach((kind, count) -> runnerEvents.merge(kind, count, Long::sum));
+        other.marketEvents.forEach((kind, count) -> marketEvents.merge(kind, count, Long::sum));
     }
 
     long faultCount()
@@ -88,6 +91,11 @@ final class Tally
     void onRunnerEvent(final String kind)
     {
         runnerEvents.merge(kind, 1L, Long::sum);
+    }
+
+    void onMarketEvent(final String kind)
+    {
+        marketEvents.merge(kind, 1L, Long::sum);
     }
 
     void onStoreAnswer(final String kind)
@@ -136,6 +144,7 @@ final class Tally
         rows.add(row("markets restored from a snapshot", bases));
         storeAnswers.forEach((kind, count) -> rows.add(row("key-value store: " + kind, count)));
         runnerEvents.forEach((kind, count) -> rows.add(row("state machine: " + kind, count)));
+        marketEvents.forEach((kind, count) -> rows.add(row("market list: " + kind, count)));
         rows.add("owner states      " + ownerStates);
         rows.add("refusal codes     " + refusals);
         rows.add("response codes    " + responses);

@@ -38,6 +38,9 @@ class RandomWorldsTest
     private static final List<String> RUNNER_EVENTS = List.of(
         "takeover", "start from a snapshot", "stopped by a newer version", "output deduplicated", "reply repeated",
         "reply to a primary NOT_PRIMARY", "gateway ended as REPLACED");
+    private static final int MARKET_SEEDS_MAX = 60;
+    private static final List<String> MARKET_EVENTS =
+        List.of("CREATE DONE", "CREATE FAILED", "CLOSE DONE", "CLOSE FAILED", "DELETE DONE", "DELETE REFUSED", "stored conflict");
     private static final String SLOW_MIXES = ".*STREAMS|FILES|SHARDS.*|RUNNER_.*";
     private static final long FIRST_SEED = Long.getLong("belay.test.seed", 1);
     /** The results of the first seed, which several tests need. */
@@ -63,7 +66,7 @@ class RandomWorldsTest
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"TWO_WAY", "DAMAGED_DISKS", "CHANGES", "SNAPSHOTS", "SPARES", "BATCHES", "LEASES"})
+    @EnumSource(names = {"TWO_WAY", "DAMAGED_DISKS", "CHANGES", "SNAPSHOTS", "SPARES", "BATCHES", "LEASES", "MARKETS"})
     void shouldSatisfyAllInvariantsWithAnIoThread(final Mix mix)
     {
         LongStream.range(FIRST_SEED, FIRST_SEED + SEED_COUNT).forEach((seed) -> simulate(SimIoThread.FIRST_SEED + seed, mix));
@@ -107,6 +110,18 @@ class RandomWorldsTest
         {
             assertTrue(seed < FIRST_SEED + RUNNER_SEEDS_MAX, events::toString);
             events.putAll(run(seed, Mix.RUNNER).tally().runnerEvents);
+        }
+    }
+
+    /** Otherwise the worlds would change their markets only after all faults have ended. */
+    @Test
+    void shouldExerciseTheMarketList()
+    {
+        final Map<String, Long> events = new TreeMap<>();
+        for (long seed = FIRST_SEED; !events.keySet().containsAll(MARKET_EVENTS); seed++)
+        {
+            assertTrue(seed < FIRST_SEED + MARKET_SEEDS_MAX, events::toString);
+            events.putAll(run(seed, Mix.MARKETS).tally().marketEvents);
         }
     }
 

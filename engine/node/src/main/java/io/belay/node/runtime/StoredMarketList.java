@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -66,12 +65,7 @@ public record StoredMarketList(MarketListFile file, MarketList list, List<Long> 
     /** Returns the names of the configured and the created markets by their ids, without the deleted ones. */
     Map<Long, String> names(final NodeConfig config)
     {
-        final Map<Long, String> names = new LinkedHashMap<>();
-        config.markets().stream().filter((market) -> !list.isDeleted(market.marketId()))
-            .forEach((market) -> names.put(market.marketId(), market.name()));
-        list.markets().stream().filter(MarketRecord::hasPlacement).forEach((each) -> names.put(each.marketId(), each.name()));
-
-        return names;
+        return list.hostedNames(config.markets().stream().map(MarketDefinition::name).toList());
     }
 
     /** Returns the configured markets that have been neither created by a command nor deleted. */

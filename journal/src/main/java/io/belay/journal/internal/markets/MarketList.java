@@ -1,5 +1,6 @@
 package io.belay.journal.internal.markets;
 
+import io.belay.wire.MarketId;
 import org.agrona.collections.Long2LongHashMap;
 
 import java.util.LinkedHashMap;
@@ -63,6 +64,17 @@ public final class MarketList
     public synchronized List<MarketRecord> markets()
     {
         return List.copyOf(records.values());
+    }
+
+    /** Returns the names of some configured markets and of the created ones, by their ids, without the deleted ones. */
+    public Map<Long, String> hostedNames(final List<String> configured)
+    {
+        final Map<Long, String> names = new LinkedHashMap<>();
+        configured.forEach((name) -> names.put(MarketId.of(name), name));
+        names.keySet().removeIf(this::isDeleted);
+        markets().stream().filter(MarketRecord::hasPlacement).forEach((each) -> names.put(each.marketId(), each.name()));
+
+        return names;
     }
 
     /** Returns the ids of all markets, with the deleted ones last. */
