@@ -57,7 +57,7 @@ final class PackageCycles
         belongIn(
             "io.belay.node.status", "io.belay.node", "MarketBackup", "MarketField", "MarketFollower", "MarketTable",
             "MayGoAlone", "MetricDefinition", "NodeBackups", "NodeCounterValues", "NodeCounters", "NodeStatus", "ReaderStatuses",
-            "SeenCoordinators", "StoredMarkets", "MarketTableLayout"),
+            "SeenCoordinators", "StoredMarkets"),
         belongIn("io.belay.replication.log", "io.belay.replication", "MarketDefinition"),
         belongIn("io.belay.replication.replica", "io.belay.replication", "FrameSink"))
         .flatMap(Function.identity()).collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

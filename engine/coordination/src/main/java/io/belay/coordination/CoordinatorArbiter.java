@@ -21,6 +21,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -199,8 +200,10 @@ public final class CoordinatorArbiter implements Arbiter, Agent
         int sentCount = 0;
         int count = 0;
         int index = 0;
-        for (final Map.Entry<Long, PermitRequest> each : permitRequests.entrySet())
+        final Iterator<Map.Entry<Long, PermitRequest>> entries = permitRequests.entrySet().iterator();
+        while (entries.hasNext())
         {
+            final Map.Entry<Long, PermitRequest> each = entries.next();
             final PermitRequest permitRequest = each.getValue();
             index++;
             if (permitRequest.isDone())
@@ -220,7 +223,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
                 final String marketName = marketNames.apply(each.getKey());
                 if (null == marketName)
                 {
-                    permitRequests.remove(each.getKey());
+                    entries.remove();
                     continue;
                 }
 

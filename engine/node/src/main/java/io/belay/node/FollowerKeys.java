@@ -1,6 +1,7 @@
 package io.belay.node;
 
 import io.belay.node.NodeConfig.NodeAddress;
+import io.belay.node.config.MarketKeys;
 import io.belay.replication.MarketDefinition;
 
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.belay.node;
 
 import io.belay.journal.ReadPermission;
+import io.belay.node.status.MarketTableLayout;
 import io.belay.node.status.StatusFileMapper;
 import io.belay.support.api.Internal;
 import io.belay.transport.SharedFile;
@@ -21,9 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-import static io.belay.node.MarketTableLayout.FIELDS;
-import static io.belay.node.MarketTableLayout.HEADER_LENGTH;
-import static io.belay.node.MarketTableLayout.SLOT_FIELDS;
+import static io.belay.node.status.MarketTableLayout.FIELDS;
+import static io.belay.node.status.MarketTableLayout.HEADER_LENGTH;
+import static io.belay.node.status.MarketTableLayout.SLOT_FIELDS;
 
 /**
  * Publishes the status of a node's markets to other processes, in a memory-mapped file in the media driver's directory.
@@ -192,6 +193,12 @@ public final class MarketTable
         this.capacity = capacity;
     }
 
+    /** Decodes the state in a follower slot. */
+    public static MarketFollower.State followerState(final long code)
+    {
+        return MarketFollower.State.of(code);
+    }
+
     private static File file(final String aeronDirectory, final int nodeId)
     {
         return new File(aeronDirectory, "belay-node-" + nodeId + ".markets");
@@ -211,28 +218,6 @@ public final class MarketTable
         final Map<Integer, String> peerNames)
     {
         return create(aeronDirectory, nodeId, instance, names.size(), peerNames, Map.of());
-    }
-
-    /**
-     * Creates an empty table with room for followers.
-     *
-     * @param sites the sites of the nodes that have one, by id.
-     * @param slots the highest number of followers in a row.
-     */
-    public static MarketTable create(
-        final String aeronDirectory,
-        final int nodeId,
-        final long instance,
-        final List<String> names,
-        final Map<Integer, String> peerNames,
-        final Map<Integer, String> sites,
-        final int slots)
-    {
-        final MarketTable table = new MarketTable(file(aeronDirectory, nodeId), instance, names.size());
-        table.slots = slots;
-        table.setNodes(peerNames, sites);
-
-        return table;
     }
 
     /**

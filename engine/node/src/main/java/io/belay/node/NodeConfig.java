@@ -21,6 +21,8 @@ import io.belay.node.config.FilesKeys;
 import io.belay.node.config.InterfaceMtu;
 import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
+import io.belay.node.config.MarketKeys;
+import io.belay.node.config.MarketSettings;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.internal.LogSettings;
 import io.belay.node.internal.MachineService;
@@ -48,8 +50,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import static io.belay.node.MarketKeys.key;
-import static io.belay.node.MarketKeys.ownKey;
+import static io.belay.node.config.MarketKeys.key;
+import static io.belay.node.config.MarketKeys.ownKey;
 
 /**
  * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does
@@ -339,7 +341,7 @@ public record NodeConfig(
             diskTimeoutNs, retryIntervalNs, writeMode, batches, cycleBytes, retentionBytes, retentionAgeMs, readersKeepBytes,
             walTermBytes, walMtuBytes, loopbackMtuBytes, operators, link, group, coordinator, hasColdTier, leaseReads,
             TimeUnit.DAYS.toMillis(7), Set.of(), Set.of(), 0, POOL_FILES_DEFAULT, Set.of(), false, Map.of(), Map.of(),
-            new MarketSettings(markets));
+            MarketKeys.settingsOf(markets));
     }
 
     /**
@@ -381,7 +383,8 @@ public record NodeConfig(
         }
 
         final List<MarketDefinition> markets = markets(settings, nodes);
-        final MarketSettings marketSettings = new MarketSettings(settings, markets, (from, scope) -> scope(from, nodes, scope));
+        final MarketSettings marketSettings =
+            MarketKeys.settingsOf(settings, markets, (from, scope) -> scope(from, nodes, scope), settings::warn, settings::copy);
         final ColdConfig cold = new FilesKeys(settings).cold();
         final NodeConfig config = new NodeConfig(
             self,
@@ -422,7 +425,7 @@ public record NodeConfig(
             new KvKeys(settings).leaseReads(),
             settings.durationNs("belay.journal.scrub.interval", "7d", MS, Long.MAX_VALUE) / MS,
             namesOf(markets, marketSettings::isPlainStream),
-            namesOf(markets, marketSettings::isInheritedStream),
+            namesOf(markets, (market) -> MarketKeys.isInheritedStream(marketSettings, market)),
             cold.keepMs(),
             settings.count("belay.journal.pool.files", Integer.toString(POOL_FILES_DEFAULT), 0, JournalPool.FILES_MAX),
             servicesOf(settings, name),
@@ -655,10 +658,10 @@ public record NodeConfig(
     {
         for (final String market : names)
         {
-            if (marketSettings.isInheritedStream(market) && mayHaveSnapshot(market))
+            if (MarketKeys.isInheritedStream(marketSettings, market) && mayHaveSnapshot(market))
             {
                 throw new ConfigException(
-                    marketSettings.streamKeyOf(market) + "=NONE would discard the snapshots of market '" + market +
+                    MarketKeys.streamKeyOf(marketSettings, market) + "=NONE would discard the snapshots of market '" + market +
                     "': set " + ownKey(market, "snapshots") + " to APPLICATION to keep them, or to NONE to discard them");
             }
         }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,8 @@ import io.belay.driver.DriverSetting;
 import io.belay.driver.LinkConfig;
 import io.belay.driver.PropertyFile;
 import io.belay.node.config.Durations;
+import io.belay.node.config.MarketKeys;
+import io.belay.node.config.MarketSettings;
 import io.belay.node.config.RedisKeys;
 import io.belay.node.config.UnknownKeys;
 import io.belay.support.api.PublicApi;
@@ -161,10 +164,14 @@ public final class Settings
         return settings;
     }
 
-    /** Returns the keys that are set and contain {@code *}, without marking them as known. */
-    Set<String> wildcardKeys()
+    /**
+     * Returns the keys that are set and contain {@code *}, without marking them as known.
+     *
+     * @return an unmodifiable view of the keys.
+     */
+    public Set<String> wildcardKeys()
     {
-        return wildcardKeys;
+        return Collections.unmodifiableSet(wildcardKeys);
     }
 
     /** Returns a copy that can be read without changing the warnings and the listing of this instance. */

@@ -96,7 +96,7 @@ final class RebuildReport
         if (acceptsLoss)
         {
             warnAboutMarkets("these markets stay closed: ", list.markets().stream().filter((market) -> !market.isOpen())
-                .map(MarketRecord::name).filter(plan.markets()::containsKey).toList(), "");
+                .map(MarketRecord::name).filter((market) -> plan.markets().containsKey(market)).toList(), "");
             warnAboutMarkets("WARNING these created markets will not exist: ", list.markets().stream()
                 .filter(MarketRecord::hasPlacement).map(MarketRecord::name)
                 .filter((name) -> plan.leftOut().contains(name) || plan.createdLater().contains(name)).toList(),

@@ -2,7 +2,6 @@ package io.belay.node.config;
 
 import io.belay.files.cold.ColdConfig;
 import io.belay.files.pull.DownloadConfig;
-import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 
 import java.util.Map;

@@ -5,7 +5,6 @@ import io.belay.client.ReloadReport;
 import io.belay.driver.DriverSetting;
 import io.belay.journal.internal.markets.MarketList;
 import io.belay.node.ConfigException;
-import io.belay.node.MarketSettings;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.replication.MarketDefinition;

@@ -26,7 +26,7 @@ class FollowerProgressGaugeTest
     @BeforeEach
     void create()
     {
-        row = MarketTable.create(directory.toString(), 3, 7, List.of("M"), Map.of(3, "gamma"), Map.of(), 1).add(1, "M");
+        row = MarketTable.create(directory.toString(), 3, 7, List.of("M"), Map.of(3, "gamma")).add(1, "M");
     }
 
     /** Returns the published state, lag in entries, and lag in milliseconds. */

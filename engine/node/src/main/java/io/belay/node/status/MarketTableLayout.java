@@ -1,5 +1,9 @@
-package io.belay.node;
+package io.belay.node.status;
 
+import io.belay.node.MarketField;
+import io.belay.node.MarketFollower;
+import io.belay.node.MarketTable;
+import io.belay.node.NodeStatus;
 import io.belay.replication.log.OwnerState;
 import io.belay.wire.Epoch;
 import org.agrona.BitUtil;
@@ -42,11 +46,13 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <p>
  * A row whose {@link MarketField#LIST_STATE} is -1 is hidden: it has not been published yet, or has been removed.
  */
-record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, String> nodeNames, Map<Integer, String> nodeSites)
+public record MarketTableLayout(
+    int room, int slots, int nameLength, Map<Integer, String> nodeNames, Map<Integer, String> nodeSites)
 {
-    static final int HEADER_LENGTH = 64;
-    static final int SLOT_FIELDS = 6;
-    static final int FIELDS = (int)Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).count();
+    public static final int HEADER_LENGTH = 64;
+    public static final int SLOT_FIELDS = 6;
+    public static final int FIELDS =
+        (int)Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).count();
 
     private static final int VERSION = 1;
     private static final int ROWS_OFFSET = 4;
@@ -70,14 +76,14 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
         return BitUtil.align((fields() + 1) * Long.BYTES + Integer.BYTES + nameLength, BitUtil.CACHE_LINE_LENGTH);
     }
 
-    int length(final boolean withShadows)
+    public int length(final boolean withShadows)
     {
         return BitUtil.align(HEADER_LENGTH + room * rowLength() + lengthOf(nodeNames) + lengthOf(nodeSites), Long.BYTES) +
             (withShadows ? room * (fields() + 1) * Long.BYTES : 0);
     }
 
     /** Writes a table without rows into a buffer of zeros. */
-    void format(final UnsafeBuffer buffer, final long instance, final boolean withShadows)
+    public void format(final UnsafeBuffer buffer, final long instance, final boolean withShadows)
     {
         final int namesOffset = HEADER_LENGTH + room * rowLength();
         final int sitesOffset = namesOffset + lengthOf(nodeNames);
@@ -93,18 +99,18 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
         buffer.putIntRelease(0, VERSION);
     }
 
-    static boolean isValid(final UnsafeBuffer table)
+    public static boolean isValid(final UnsafeBuffer table)
     {
         return VERSION == table.getInt(0, LITTLE_ENDIAN) && table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) >= HEADER_LENGTH;
     }
 
-    static boolean isOf(final UnsafeBuffer table, final long instance)
+    public static boolean isOf(final UnsafeBuffer table, final long instance)
     {
         return VERSION == table.getIntVolatile(0) && instance == table.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Names the row after the last one, and counts it. */
-    static void append(final UnsafeBuffer table, final int index, final long marketId, final byte[] name)
+    public static void append(final UnsafeBuffer table, final int index, final long marketId, final byte[] name)
     {
         final int offset = rowOffset(table, index) + fieldsOf(table) * Long.BYTES;
         table.putLong(offset, marketId, LITTLE_ENDIAN);
@@ -113,7 +119,7 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
         table.putIntRelease(ROWS_OFFSET, index + 1);
     }
 
-    static void hide(final UnsafeBuffer table, final int index)
+    public static void hide(final UnsafeBuffer table, final int index)
     {
         final long[] values = new long[FIELDS];
         values[MarketField.ROLE.code] = NO_ROLE;
@@ -121,7 +127,7 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
         publish(table, index, values, FIELDS);
     }
 
-    static void publish(final UnsafeBuffer table, final int index, final long[] values, final int count)
+    public static void publish(final UnsafeBuffer table, final int index, final long[] values, final int count)
     {
         final int sequenceOffset = sequenceOffset(table, index);
         final long sequence = table.getLong(sequenceOffset);
@@ -141,14 +147,14 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
     }
 
     /** Copies the values and the sequence of a row that is not being written. */
-    static void move(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
+    public static void move(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
     {
         copyRow(table, index, target, targetIndex);
         target.putLongRelease(sequenceOffset(target, targetIndex), table.getLong(sequenceOffset(table, index)));
     }
 
     /** Copies the values of a row to another table, and returns whether the row is visible. */
-    static boolean copyRow(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
+    public static boolean copyRow(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
     {
         final int to = rowOffset(target, targetIndex);
         copyValues(table, index, Math.min(fieldsOf(table), fieldsOf(target)), target, to);
@@ -255,7 +261,7 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
         return isChanged;
     }
 
-    static MarketTable.Contents contents(final UnsafeBuffer buffer)
+    public static MarketTable.Contents contents(final UnsafeBuffer buffer)
     {
         final List<NodeStatus.Market> markets = new ArrayList<>();
         final int rows = buffer.getIntVolatile(ROWS_OFFSET);
@@ -317,7 +323,7 @@ record MarketTableLayout(int room, int slots, int nameLength, Map<Integer, Strin
             final String site = sites.getOrDefault(nodeId, "");
             final String ownerSite = sites.getOrDefault((int)row.getLong(MarketField.OWNER_NODE.code * Long.BYTES), "");
             followers.add(new MarketFollower(names.getOrDefault(nodeId, "id-" + nodeId), site, !site.equals(ownerSite),
-                MarketFollower.State.of(row.getLong(at + Long.BYTES)), row.getLong(at + 2 * Long.BYTES),
+                MarketTable.followerState(row.getLong(at + Long.BYTES)), row.getLong(at + 2 * Long.BYTES),
                 row.getLong(at + 3 * Long.BYTES), row.getLong(at + 4 * Long.BYTES), row.getLong(at + 5 * Long.BYTES)));
         }
 

@@ -1,6 +1,8 @@
-package io.belay.node;
+package io.belay.node.config;
 
-import io.belay.node.config.FilesKeys;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;
@@ -11,9 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The settings of any market, whether it is configured or created while the nodes run. Each setting comes from
@@ -73,7 +77,9 @@ public final class MarketSettings
     MarketSettings(
         final Settings settings,
         final List<MarketDefinition> markets,
-        final BiFunction<Settings, String, MarketDefinition> reader)
+        final BiFunction<Settings, String, MarketDefinition> reader,
+        final BiConsumer<String, String> warn,
+        final Supplier<Settings> copy)
     {
         patterns = MarketKeys.dynamicPatterns(settings);
         filesMarket = settings.text(FilesKeys.MARKET, "");
@@ -81,7 +87,7 @@ public final class MarketSettings
         marketsMax = Math.max(limit, markets.size());
         if (limit < marketsMax)
         {
-            settings.warn(MAX_KEY, "is raised to " + marketsMax + ", the number of markets in " + MarketKeys.MARKETS);
+            warn.accept(MAX_KEY, "is raised to " + marketsMax + ", the number of markets in " + MarketKeys.MARKETS);
         }
 
         markets.forEach((market) -> templates.put(market.name(), new Template(market, "")));
@@ -97,17 +103,17 @@ public final class MarketSettings
                 markets.stream().anyMatch((market) -> MarketKeys.covers(scope, market.name())));
             if (!isCreatable && !isInherited)
             {
-                checkUnmatched(settings, scope, keys.get(scope));
+                checkUnmatched(warn, scope, keys.get(scope));
             }
 
             templates.put(scope,
-                isInherited ? partialTemplate(settings, scope, reader) : new Template(reader.apply(settings, scope), ""));
+                isInherited ? partialTemplate(copy.get(), scope, reader) : new Template(reader.apply(settings, scope), ""));
         }
         streamKeys = MarketKeys.streamKeys(settings);
     }
 
     /** A prefix is only warned of, because the markets that were created while it was allowed still need their settings. */
-    private void checkUnmatched(final Settings settings, final String scope, final String key)
+    private void checkUnmatched(final BiConsumer<String, String> warn, final String scope, final String key)
     {
         if (!scope.endsWith(MarketKeys.ALL))
         {
@@ -115,17 +121,17 @@ public final class MarketSettings
                 (patterns.isEmpty() ? "" : ", and " + DYNAMIC_KEY + " does not allow it"));
         }
 
-        settings.warn(key, "matches nothing in " + MarketKeys.MARKETS + " or " + DYNAMIC_KEY +
+        warn.accept(key, "matches nothing in " + MarketKeys.MARKETS + " or " + DYNAMIC_KEY +
             ", so it applies only to markets that were created earlier: check its spelling");
     }
 
     /** Reads a scope that narrower ones may complete. It uses a copy of the settings, so that it leaves no warnings. */
     private static Template partialTemplate(
-        final Settings settings, final String scope, final BiFunction<Settings, String, MarketDefinition> reader)
+        final Settings copy, final String scope, final BiFunction<Settings, String, MarketDefinition> reader)
     {
         try
         {
-            return new Template(reader.apply(settings.copy(), scope), "");
+            return new Template(reader.apply(copy, scope), "");
         }
         catch (final ConfigException ex)
         {

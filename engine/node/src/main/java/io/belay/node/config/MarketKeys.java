@@ -1,6 +1,9 @@
-package io.belay.node;
+package io.belay.node.config;
 
-import io.belay.node.config.FilesKeys;
+import io.belay.node.ConfigException;
+import io.belay.node.NodeConfig;
+import io.belay.node.Settings;
+import io.belay.replication.MarketDefinition;
 import io.belay.wire.MarketId;
 
 import java.util.HashMap;
@@ -9,16 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Finds the {@code belay.market.SCOPE.*} keys that apply to a market. A scope is a market's name, or a prefix that ends with
  * {@code *}. Passed in place of a name, a prefix stands for those of its markets that have no narrower scope.
  */
-final class MarketKeys
+public final class MarketKeys
 {
-    static final String MARKETS = "belay.markets";
+    public static final String MARKETS = "belay.markets";
     /** The scope of the settings for all markets. */
     static final String ALL = "*";
     static final String SNAPSHOTS = "snapshots";
@@ -37,13 +43,46 @@ final class MarketKeys
     {
     }
 
-    static String ownKey(final String scope, final String suffix)
+    /** Creates settings that define only the given markets. This class has the factories so that they are not API. */
+    public static MarketSettings settingsOf(final List<MarketDefinition> markets)
+    {
+        return new MarketSettings(markets);
+    }
+
+    /**
+     * Reads the settings of all scopes.
+     *
+     * @param reader validates one scope, and returns its definition.
+     * @param warn   gets the key and the text of each warning.
+     * @param copy   copies the settings.
+     */
+    public static MarketSettings settingsOf(
+        final Settings settings,
+        final List<MarketDefinition> markets,
+        final BiFunction<Settings, String, MarketDefinition> reader,
+        final BiConsumer<String, String> warn,
+        final Supplier<Settings> copy)
+    {
+        return new MarketSettings(settings, markets, reader, warn, copy);
+    }
+
+    public static boolean isInheritedStream(final MarketSettings settings, final String market)
+    {
+        return settings.isInheritedStream(market);
+    }
+
+    public static String streamKeyOf(final MarketSettings settings, final String market)
+    {
+        return settings.streamKeyOf(market);
+    }
+
+    public static String ownKey(final String scope, final String suffix)
     {
         return PREFIX + scope + "." + suffix;
     }
 
     /** Returns the key of the narrowest scope that sets a suffix for a market, or else the key for all markets. */
-    static String key(final Settings settings, final String market, final String suffix)
+    public static String key(final Settings settings, final String market, final String suffix)
     {
         final String common = (COLD_KEYS.contains(suffix) ? FilesKeys.PREFIX : PREFIX) + suffix;
         settings.has(common);
@@ -53,7 +92,7 @@ final class MarketKeys
     }
 
     /** Returns whether a market takes one setting from a narrower scope than another. */
-    static boolean isNarrower(final Settings settings, final String market, final String suffix, final String otherSuffix)
+    public static boolean isNarrower(final Settings settings, final String market, final String suffix, final String otherSuffix)
     {
         final String scope = scopeOf(settings, market, suffix);
         final String other = scopeOf(settings, market, otherSuffix);
@@ -92,9 +131,9 @@ final class MarketKeys
     }
 
     /** Returns whether all markets of the second scope are in the first. */
-    static boolean covers(final String scope, final String other)
+    static boolean covers(final String outer, final String inner)
     {
-        return scope.endsWith(ALL) ? other.regionMatches(0, scope, 0, scope.length() - 1) : scope.equals(other);
+        return outer.endsWith(ALL) ? inner.regionMatches(0, outer, 0, outer.length() - 1) : outer.equals(inner);
     }
 
     static boolean isNameOrPrefix(final String scope)
@@ -177,7 +216,7 @@ final class MarketKeys
     }
 
     /** Splits a list, which may have a trailing comma, as is common with one name per line. */
-    static List<String> names(final Settings settings, final String key)
+    public static List<String> names(final Settings settings, final String key)
     {
         return !settings.has(key) ? List.of() :
             Stream.of(settings.text(key, null).replaceFirst(",$", "").split(",", -1)).map(String::strip).toList();
