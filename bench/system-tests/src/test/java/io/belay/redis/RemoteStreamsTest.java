@@ -74,7 +74,9 @@ class RemoteStreamsTest
         final RespClient client = gateways.connect(gateways.start(withoutNode().servers(serve())));
         client.send(Collections.nCopies(FRAME_COUNT, "XADD ticks * data x").toArray(new String[0]));
         final List<String> ids = Stream.generate(() -> client.read().text()).limit(FRAME_COUNT).toList();
-        final RespClient reader = gateways.connect(gateways.start(withoutNode().servers(serve())));
+        final RedisGateway reloaded = gateways.start(withoutNode());
+        reloaded.replaceServers(serve());
+        final RespClient reader = gateways.connect(reloaded);
 
         for (final int index : List.of(FRAME_COUNT - 2, 12_345, 0, FRAME_COUNT / 2, 4_096))
         {

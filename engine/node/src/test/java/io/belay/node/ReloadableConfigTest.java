@@ -188,6 +188,31 @@ class ReloadableConfigTest
         assertNull(other.poll());
     }
 
+    @Test
+    void shouldMoveTheAddressesAndTheCoordinatorOfAnotherNodeToItsReplacement() throws IOException
+    {
+        final String common = "belay.coordination.members=x@127.0.0.1:4000,y@127.0.0.1:4010,z@127.0.0.1:4020\n" + TEXT;
+        final String ofC = """
+            belay.node.c.files=127.0.0.1:5001
+            belay.node.c.kv=127.0.0.1:5002
+            belay.node.c.serve=127.0.0.1:5003
+            belay.node.c.coordinator=z
+            """;
+        Files.writeString(file, common + ofC + "belay.redis.from=127.0.0.1:5003\n");
+        source = new ReloadableConfig(() -> load(file));
+        final ConfigReloads service = ConfigReloads.of(load(file));
+        assertEquals(List.of("belay.coordination.members", RedisKeys.FROM),
+            reload(common.replace("4020", "4030") + ofC + "belay.redis.from=\n").needsRestart());
+
+        final ReloadReport report = reload(common + ofC.replace(":5", ":6").replace("=z", "=") + NODE_D +
+            ofC.replace(".c.", ".d.") + "belay.redis.from=127.0.0.1:6003\n");
+
+        assertTrue(report.isDone() && report.needsRestart().isEmpty(), report::toString);
+        final Settings next = service.poll();
+        assertEquals("127.0.0.1:6002", next.text("belay.node.c.kv", null));
+        assertEquals("127.0.0.1:6003", next.text(RedisKeys.FROM, null));
+    }
+
     private static Settings load(final Path path)
     {
         return Settings.load(List.of(path), Map.of(), new Properties());

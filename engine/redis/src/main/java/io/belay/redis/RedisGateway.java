@@ -48,12 +48,15 @@ public final class RedisGateway implements AutoCloseable
     private final GatewayRuntime runtime;
     private final Server server;
     private final StreamCommands streams;
+    private final ReaderSource readers;
 
-    private RedisGateway(final GatewayRuntime runtime, final Server server, final StreamCommands streams)
+    private RedisGateway(
+        final GatewayRuntime runtime, final Server server, final StreamCommands streams, final ReaderSource readers)
     {
         this.runtime = runtime;
         this.server = server;
         this.streams = streams;
+        this.readers = readers;
     }
 
     /**
@@ -80,7 +83,7 @@ public final class RedisGateway implements AutoCloseable
             final Server server = new Server(listener, settings, store, streams, runtime);
             server.start();
             runtime.start("files", () -> reloadFiles(settings, runtime));
-            return new RedisGateway(runtime, server, streams);
+            return new RedisGateway(runtime, server, streams, readers);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -174,6 +177,12 @@ public final class RedisGateway implements AutoCloseable
     public void replaceClients()
     {
         streams.replaceClients();
+    }
+
+    /** Replaces the {@linkplain RedisConfig#servers servers}, for the readers that are opened from now on. */
+    public void replaceServers(final String endpoints)
+    {
+        readers.replaceServers(endpoints);
     }
 
     /** Returns the address that the gateway listens on. */

@@ -242,6 +242,11 @@ final class RedisSettings
         final RedisKeys nextKeys = RedisKeys.from(next);
         final List<NodeAddresses> nextNodes = new KvKeys(next).nodes();
         gateway.expose(nextKeys.readMarkets(), nextKeys.writableMarkets(next), RedisKeys.internalMarkets(next));
+        if (!nextKeys.servers().isEmpty())
+        {
+            gateway.replaceServers(nextKeys.servers());
+        }
+
         if (!nextNodes.equals(nodes))
         {
             nodes = nextNodes;

@@ -37,7 +37,8 @@ public final class ConfigReloads
 
     private static final String SOURCES = "sources";
     private static final Pattern PUBLISHED = Pattern.compile("belay\\.(markets(\\.dynamic)?|market\\..+|node\\..+|" +
-        "journal\\.retention\\..+|files\\.cold\\.(keep|snapshots)|kv\\..+\\.markets|redis\\.(read|write)\\.markets)");
+        "journal\\.retention\\..+|files\\.cold\\.(keep|snapshots)|kv\\..+\\.markets|redis\\.(read|write)\\.markets|" +
+        "redis\\.from)");
 
     private final Supplier<List<Path>> nodeDirectories;
     private final Map<String, DriverSetting> initial;

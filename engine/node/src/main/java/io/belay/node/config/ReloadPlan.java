@@ -42,6 +42,8 @@ public final class ReloadPlan
     private static final Set<String> RELOADABLE = Set.of(
         MarketSettings.DYNAMIC_KEY, "belay.journal.retention.bytes", "belay.journal.retention.age", "belay.files.cold.keep",
         "belay.files.cold.snapshots", RedisKeys.READ_MARKETS, RedisKeys.WRITE_MARKETS);
+    /** A node's coordinator key only says where one of the fixed members runs. */
+    private static final Set<String> OF_OTHER_NODES = Set.of("endpoint", "clients", "files", "kv", "serve", "coordinator");
 
     private final NodeConfig running;
     private final NodeConfig wanted;
@@ -206,13 +208,18 @@ public final class ReloadPlan
         final Matcher node = NODE_KEY.matcher(key);
         if (node.matches())
         {
-            return !running.nodes().containsKey(node.group(1)) ? !"coordinator".equals(node.group(2)) :
-                !running.self().name().equals(node.group(1)) && Set.of("endpoint", "clients").contains(node.group(2));
+            return !running.nodes().containsKey(node.group(1)) ||
+                (!running.self().name().equals(node.group(1)) && OF_OTHER_NODES.contains(node.group(2)));
         }
 
         if (SHARDS_KEY.matcher(key).matches())
         {
             return before.containsKey(key) && after.containsKey(key) && shards(after, key).startsWith(shards(before, key));
+        }
+
+        if (RedisKeys.FROM.equals(key))
+        {
+            return after.containsKey(key) && !after.get(key).value().isBlank();
         }
 
         return RELOADABLE.contains(key) || MARKET_KEY.matcher(key).matches();

@@ -3,6 +3,7 @@ package io.belay.redis.streams;
 import io.belay.fanout.BelayReader;
 import io.belay.fanout.ReadPosition;
 import io.belay.fanout.ReaderException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,7 +15,7 @@ public final class ReaderSource
     private static final long SERVER_RETRY_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<BelayReader.Context> contexts;
-    private final String servers;
+    private volatile String servers;
     private volatile long serverRetryNs = System.nanoTime();
 
     /** @param servers the addresses of {@code belay serve}, or null. */
@@ -22,6 +23,12 @@ public final class ReaderSource
     {
         this.contexts = contexts;
         this.servers = servers;
+    }
+
+    /** Sets the servers of the readers that are opened from now on. They cannot be removed. */
+    public void replaceServers(final String endpoints)
+    {
+        servers = Objects.requireNonNull(endpoints, "endpoints");
     }
 
     BelayReader open(final Consumer<BelayReader.Context> settings)

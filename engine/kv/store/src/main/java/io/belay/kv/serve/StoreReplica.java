@@ -111,6 +111,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     {
         return new ClientLogAppender.Target(NodeAddresses.addRemoteNodes(shardRunner.process.nodes(),
             new BelayClient.Context().streams(aeron).aeronDirectoryName(process.driverDirectory()).node(process.node())
+                .reportedNodes(() -> NodeAddresses.appendEndpoints(shardRunner.process.nodes())) // A reload may move a node.
                 .clientName(clientName(config)).idleStrategy(Backoffs.parkAtOnce())), config.market());
     }
 
