@@ -54,7 +54,9 @@ final class Architecture
         new Component(
             "crash", "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli",
             "bench"),
-        new Component("site", "bench/site", "wire", "driver", "transport", "fanout", "kv", "runner", "node", "crash", "bench"),
+        new Component(
+            "site", "bench/site", "wire", "journal", "driver", "transport", "client", "fanout", "files", "kv", "runner", "node",
+            "crash", "bench"),
         new Component(
             "bench", "bench", "wire", "wake", "journal", "driver", "transport", "clock", "client", "replication", "fanout",
             "files", "kv", "redis", "runner", "coordination", "node", "cli"));

@@ -11,6 +11,7 @@ enum Check
     TRADES("the replies and the trades match the orders"),
     SESSIONS("sessions get each fill once, survive failovers, and end when their gateway is silent"),
     ACCOUNTS("the accounts keep their total"),
+    MARKETS("created markets close at their last acknowledged txid, reach the backup, and stay deleted"),
     RECOVERY("after each event, every workload resumes and the site returns to full health"),
     HEALTH("an outage is shown and alerted, and a healthy site raises no alert"),
     RESOURCES("memory, descriptors, threads, shared memory and disk use level off"),

@@ -3,6 +3,7 @@ package io.belay.site;
 import io.belay.bench.matching.MatchingEngine;
 import io.belay.bench.process.ChildMain;
 import io.belay.runner.Replica;
+import io.belay.support.thread.Daemons;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public final class EngineMain
             .takeoverAfter(Duration.ofSeconds(5))
             .connectTimeout(Duration.ofMillis(Wait.TIMEOUT_MS)), new MatchingEngine());
         Runtime.getRuntime().addShutdownHook(new Thread(replica::close));
+        Daemons.create("commands", new CommandServer(Machine.DRIVER_DIRECTORY)::run).start();
         System.out.println(ChildMain.READY);
         replica.join();
     }

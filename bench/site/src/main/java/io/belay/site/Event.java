@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 enum Event
 {
     RESTART_SERVICE, UPGRADE_APPLICATION, STOP_APPLICATION, ROLL_MACHINES, KILL_MACHINE, REPLACE_DISK, FILL_DISK, DAMAGE_FILE,
-    PARTITION_LINK, SET_CLOCK, ROTATE_SECRET, MOVE_RANGE, STOP_S3, KILL_FOLLOWER, FREEZE_FOLLOWER, REPLACE_FOLLOWER;
+    PARTITION_LINK, SET_CLOCK, ROTATE_SECRET, MOVE_RANGE, STOP_S3, KILL_FOLLOWER, FREEZE_FOLLOWER, REPLACE_FOLLOWER,
+    REPLACE_MACHINE;
 
     String word()
     {
@@ -24,7 +25,7 @@ enum Event
 
     boolean needsFollower()
     {
-        return KILL_FOLLOWER == this || FREEZE_FOLLOWER == this || REPLACE_FOLLOWER == this;
+        return KILL_FOLLOWER == this || FREEZE_FOLLOWER == this || REPLACE_FOLLOWER == this || REPLACE_MACHINE == this;
     }
 
     /** Returns the events that can occur in a run. */

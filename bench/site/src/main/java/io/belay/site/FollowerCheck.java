@@ -80,23 +80,24 @@ final class FollowerCheck
 
     private void checkReplicas() throws IOException, InterruptedException
     {
+        final List<String> nodes = site.members().stream().map(Machine::name).toList();
         for (final String metric : APPLIED_TXIDS)
         {
             final String byNode = "max by (node, shard, market) (" + metric + ")";
             final Map<Map<String, String>, Double> first = Prometheus.query(byNode);
-            if (!Wait.atMost(TIMEOUT_MS, () -> laggingReplicas(metric, first, Prometheus.query(byNode)).isEmpty()))
+            if (!Wait.atMost(TIMEOUT_MS, () -> laggingReplicas(metric, nodes, first, Prometheus.query(byNode)).isEmpty()))
             {
-                timeline.failAll(Check.FOLLOWERS, laggingReplicas(metric, first, Prometheus.query(byNode)));
+                timeline.failAll(Check.FOLLOWERS, laggingReplicas(metric, nodes, first, Prometheus.query(byNode)));
             }
         }
     }
 
     /** Describes the machines' replicas that are missing, or have not reached the txid that any other had at first. */
-    static List<String> laggingReplicas(
-        final String metric, final Map<Map<String, String>, Double> first, final Map<Map<String, String>, Double> now)
+    static List<String> laggingReplicas(final String metric, final List<String> nodes,
+        final Map<Map<String, String>, Double> first, final Map<Map<String, String>, Double> now)
     {
         final Set<String> failures = new TreeSet<>(first.isEmpty() ? Set.of("no replica reports " + metric) : Set.of());
-        first.forEach((labels, txid) -> Site.MACHINES.forEach((node) ->
+        first.forEach((labels, txid) -> nodes.forEach((node) ->
         {
             final Map<String, String> replica = new TreeMap<>(labels);
             replica.put("node", node);

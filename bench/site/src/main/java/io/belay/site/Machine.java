@@ -1,7 +1,6 @@
 package io.belay.site;
 
 import io.belay.bench.network.Host;
-import io.belay.bench.process.RunProcesses;
 import io.belay.crash.FaultControl;
 import io.belay.crash.PowerCut;
 import io.belay.support.child.ChildProcess;
@@ -34,20 +33,42 @@ final class Machine
     private final Map<String, Supplier<List<String>>> programs = new LinkedHashMap<>();
     private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
     private final Map<String, Long> servicePids = new ConcurrentHashMap<>();
+    private final CommandClient commands = new CommandClient(() -> running.get(Site.ENGINE));
+    private volatile String nodeName;
+    private int nodeId;
     private volatile boolean hasNodeStarted;
 
-    Machine(final Shell shell, final FaultControl clock, final Timeline timeline)
+    Machine(final Shell shell, final int nodeId, final FaultControl clock, final Timeline timeline)
     {
         this.shell = shell;
+        this.nodeId = nodeId;
+        nodeName = shell.host().name();
         this.clock = clock;
         this.timeline = timeline;
         host().mountDisk(disk());
         host().run("mount -o remount,size=2g /dev/shm");
     }
 
+    /** Returns the name in the configuration, which is that of the host until the machine is replaced. */
     String name()
     {
-        return host().name();
+        return nodeName;
+    }
+
+    int nodeId()
+    {
+        return nodeId;
+    }
+
+    void rename(final String name, final int id)
+    {
+        nodeName = name;
+        nodeId = id;
+    }
+
+    CommandClient commands()
+    {
+        return commands;
     }
 
     Shell shell()
@@ -124,7 +145,7 @@ final class Machine
     /** Launches a service without {@code belay up}. Stop it with {@link #stopProgram}. */
     void launchService(final String name, final List<String> command) throws IOException
     {
-        running.put(name, shell.start(name, command, RunProcesses.IGNORE));
+        running.put(name, shell.start(name, command, commands::onOutputLine));
     }
 
     void awaitServices() throws IOException, InterruptedException

@@ -37,7 +37,8 @@ final class Monitor implements AutoCloseable
 
         boolean isLiveOnTwoDisks()
         {
-            return SiteSetup.MARKET_COUNT == markets.stream().filter(Market::isLiveOnTwoDisks).count();
+            return SiteSetup.MARKET_COUNT == markets.stream().filter(Market::isLiveOnTwoDisks)
+                .filter((each) -> !each.market().startsWith(SiteSetup.CREATED_PREFIX)).count();
         }
     }
 
@@ -72,7 +73,7 @@ final class Monitor implements AutoCloseable
 
     /**
      * While the machines have an old version or different configurations, the site need not be healthy. It has then recovered
-     * once all markets are live at W=2.
+     * once all configured markets are live at W=2.
      */
     void setSiteChanging(final boolean isChanging)
     {

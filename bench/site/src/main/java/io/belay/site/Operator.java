@@ -24,22 +24,26 @@ final class Operator
     private static final int CLOCK_ERROR_S = 30;
     /** Long enough for a stall to count as an outage. */
     private static final int CLOCK_ERROR_DURATION_S = HealthCheck.OUTAGE_SECONDS + 5;
+    /** The time in which the replicas of a new market report it to the coordinators. */
+    private static final int MARKET_REPORT_S = 3;
     private static final long DAMAGE_OFFSET = 2 << 20;
     /** A follower replaces a lost replica, which then counts as a follower that is down. */
     private static final String FOLLOWER_ALERT = "BelayFollowerDown";
 
     private final Site site;
     private final Monitor monitor;
+    private final ListingCheck markets;
     private final Timeline timeline;
     private final SplittableRandom random;
     private final Map<Event, Integer> counts = new EnumMap<>(Event.class);
     private final Map<Event, Integer> firstMachines = new EnumMap<>(Event.class);
     private Event current;
 
-    Operator(final Site site, final Monitor monitor, final Timeline timeline, final long seed)
+    Operator(final Site site, final Monitor monitor, final ListingCheck markets, final Timeline timeline, final long seed)
     {
         this.site = site;
         this.monitor = monitor;
+        this.markets = markets;
         this.timeline = timeline;
         random = new SplittableRandom(seed);
     }
@@ -65,10 +69,12 @@ final class Operator
             case KILL_FOLLOWER -> killMachine(monitor.follower(SiteSetup.QUOTES));
             case FREEZE_FOLLOWER -> freezeFollower(monitor.follower(SiteSetup.QUOTES));
             case REPLACE_FOLLOWER -> replaceFollower(monitor.follower(SiteSetup.QUOTES));
+            case REPLACE_MACHINE -> replaceMachine(inTurn(site.machines()));
         }
 
         counts.merge(event, 1, Integer::sum);
         monitor.awaitRecovery();
+        markets.lister().awaitDeletions(1);
     }
 
     /** Returns how often the current event has occurred before. */
@@ -181,6 +187,25 @@ final class Operator
         expectOutage(FOLLOWER_ALERT);
         expectProgressWithout(machine);
         machine.start();
+    }
+
+    private void replaceMachine(final Machine machine) throws IOException, InterruptedException
+    {
+        final Replacement replacement = new Replacement(site, monitor, timeline, machine);
+        announce("destroy " + machine.name() + ", reload the others, and start the new node " + replacement.newName());
+        // A market that loses a replica for good during its creation may have to be deleted with --force.
+        markets.lister().suspendCreation();
+        TimeUnit.SECONDS.sleep(MARKET_REPORT_S);
+        machine.cutPower();
+        machine.replaceDisk();
+        expectOutage(FOLLOWER_ALERT);
+        expectProgressWithout(machine);
+        replacement.reloadOthers();
+        markets.lister().resumeCreation();
+        machine.start();
+        monitor.awaitRecovery();
+        replacement.removeOldNode();
+        replacement.moveMarkets();
     }
 
     /** A node that reuses its journal files may need no free space, so this is not always an outage. */
@@ -329,7 +354,7 @@ final class Operator
     private void expectProgressWithout(final Machine machine) throws IOException, InterruptedException
     {
         final double start = timeline.now();
-        final List<String> excused = new ArrayList<>(List.of("redis-" + machine.name()));
+        final List<String> excused = new ArrayList<>(List.of(RedisWriter.workload(machine)));
         excused.addAll(machine.equals(site.pair().get(0)) ? List.of("appends", "reader") : List.of());
         final Supplier<List<String>> stalled = () ->
             HealthCheck.stalledWorkloads(timeline.samplesSince(start)).stream().filter((name) -> !excused.contains(name))

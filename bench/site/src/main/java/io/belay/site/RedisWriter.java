@@ -36,9 +36,9 @@ final class RedisWriter extends ClientThread
         site.nodes().forEach((machine) -> counts.put(workload(machine), 0L));
     }
 
-    private static String workload(final Machine machine)
+    static String workload(final Machine machine)
     {
-        return "redis-" + machine.name();
+        return "redis-" + machine.host().name();
     }
 
     @Override
@@ -49,12 +49,12 @@ final class RedisWriter extends ClientThread
         {
             final List<Machine> machines = site.nodes();
             final Machine machine = machines.get(turn % machines.size());
-            final Thread previous = turns.get(machine.name());
+            final Thread previous = turns.get(workload(machine));
             if (null == previous || !previous.isAlive())
             {
                 final long number = ++lastNumber;
                 final Thread thread = Daemons.create(workload(machine), () -> useGateway(machine, number));
-                turns.put(machine.name(), thread);
+                turns.put(workload(machine), thread);
                 thread.start();
                 thread.join(TURN_MS);
             }

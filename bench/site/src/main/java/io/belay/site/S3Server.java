@@ -1,5 +1,7 @@
 package io.belay.site;
 
+import io.belay.fanout.Archive;
+import io.belay.files.ColdTier;
 import io.belay.support.child.ChildProcess;
 
 import java.io.IOException;
@@ -41,6 +43,12 @@ final class S3Server
     Path directory()
     {
         return shell.home().resolve("buckets");
+    }
+
+    /** Returns the backup. It is read from the server's directory, and so also while the server is stopped. */
+    Archive archive()
+    {
+        return ColdTier.archive(directory().resolve("backup/site").toString());
     }
 
     void start() throws IOException, InterruptedException

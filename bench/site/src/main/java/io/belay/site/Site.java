@@ -38,8 +38,8 @@ final class Site
         for (final String name : MACHINES)
         {
             final FaultControl clock = FaultControl.create(installation.root().resolve(name + ".clock"));
-            machines.add(new Machine(
-                new Shell(network.host(name), installation, timeline, library.environment(clock, false)), clock, timeline));
+            machines.add(new Machine(new Shell(network.host(name), installation, timeline, library.environment(clock, false)),
+                machines.size() + 1, clock, timeline));
         }
 
         office = new Shell(network.host(OFFICE), installation, timeline, List.of());

@@ -31,6 +31,7 @@ final class SiteRun
     private final Site site;
     private final Timeline timeline;
     private final Monitor monitor;
+    private final ListingCheck markets;
     private final EngineRequests requests;
     /** Null in a run without followers. */
     private final Upgrade upgrade;
@@ -53,6 +54,7 @@ final class SiteRun
         this.site = site;
         this.timeline = timeline;
         monitor = new Monitor(site, timeline);
+        markets = new ListingCheck(site, timeline);
         requests = new EngineRequests(null, plan.seed());
         upgrade = plan.hasFollowers() ? new Upgrade(site, release, monitor, timeline) : null;
     }
@@ -64,12 +66,13 @@ final class SiteRun
             if (completes(Check.RECOVERY, this::start))
             {
                 final boolean hasRecovered = completes(Check.RECOVERY, () -> runEvents(events));
-                if (load.hasGateways() && completes(Check.WRITES, this::checkData) && hasRecovered)
+                if (load.hasGateways() && completes(Check.WRITES, this::checkData) && hasRecovered && markets.hasFinished())
                 {
                     completes(Check.REBUILD, () -> checkingOutages(this::destroyAndRebuild));
                 }
 
                 load.abandon();
+                markets.abandon();
             }
         }
     }
@@ -134,6 +137,10 @@ final class SiteRun
 
         Bank.openAccounts(site);
         startLoad(Map.of());
+        if (null == upgrade)
+        {
+            markets.start();
+        }
     }
 
     private void startEngine() throws IOException, InterruptedException
@@ -163,7 +170,7 @@ final class SiteRun
     {
         final long quietSeconds = Math.max(QUIET_SECONDS_MIN, plan.seconds() / 5);
         final double end = timeline.now() + plan.seconds() - quietSeconds;
-        final Operator operator = new Operator(site, monitor, timeline, plan.seed());
+        final Operator operator = new Operator(site, monitor, markets, timeline, plan.seed());
         final String before = null == upgrade ? "" : upgradeToFollowers(operator, events, (end - timeline.now()) / 3);
         final double start = timeline.now();
         // The upgrade may have used up the time. A long run then still has every event, and a short one has one.
@@ -191,8 +198,9 @@ final class SiteRun
     {
         final double end = timeline.now() + pairSeconds;
         checkingOutages(upgrade::upgradePair);
-        timeline.begin("start", "the matching engine and its gateways, whose libraries need upgraded nodes");
+        timeline.begin("start", "the matching engine, its gateways and the creation of markets, which need upgraded nodes");
         startEngine();
+        markets.start();
         load.startGateways(site, requests);
         monitor.awaitRecovery();
         final String coverage = perform(operator, events.stream().filter((event) -> !event.needsFollower()).toList(), end, 0);
@@ -241,7 +249,10 @@ final class SiteRun
         timeline.begin("no-events", "only the load, for " + seconds + " s");
         Wait.require(() -> !monitor.latest().hasAlert(), () -> monitor.latest().healthText());
         final double start = timeline.now();
+        final int deletedCount = markets.lister().deletedCount();
         TimeUnit.SECONDS.sleep(seconds);
+        timeline.failAll(Check.MARKETS,
+            ListingCheck.tooFewCycles(markets.lister().deletedCount() - deletedCount, seconds, false));
         timeline.failAll(Check.HEALTH, HealthCheck.falseAlarms(timeline.samplesSince(start)));
         timeline.failAll(Check.HEALTH, HealthCheck.hiddenOutages(timeline.samplesSince(start)));
         timeline.failAll(Check.RESOURCES, GrowthCheck.growingResources(timeline.usagesSince(start), false));
@@ -253,6 +264,7 @@ final class SiteRun
         timeline.begin("check-data", "stop the load, and compare its outcomes with the reader, the journals and the store");
         monitor.watch(null);
         load.finishWrites();
+        markets.finish();
         final RemoteReader reader = load.reader();
         checkOnceRead(Check.WRITES, () -> DataCheck.appends(load.trader().history().appends(0), reader.frames(SiteSetup.QUOTES)));
         checkOnceRead(Check.WRITES, () -> DataCheck.feed(load.redis().acknowledged(), reader.feed()));
@@ -326,8 +338,9 @@ final class SiteRun
 
         timeline.begin("rebuild", "'belay rebuild' on " + first.name() + ", and 'belay up' on all machines");
         final double start = timeline.now();
-        first.shell().belay(
-            "rebuild", first.dataDirectory().toString(), "--from", S3Server.LOCATION, "--accept-loss", "--node-id", "1");
+        first.shell().belay("rebuild", first.dataDirectory().toString(), "--from", S3Server.LOCATION, "--accept-loss",
+            "--node-id", Integer.toString(first.nodeId()));
+        markets.checkRebuiltDirectory(first);
         checkJournal(Check.REBUILD, first, checked.reader());
         site.startServices();
         startEngine();
@@ -343,6 +356,7 @@ final class SiteRun
 
         startLoad(checked.reader().positions());
         timeline.failAll(Check.REBUILD, DataCheck.tradesAfterRebuild(load.reader().trades()));
+        markets.checkRebuiltSite();
         timeline.complete(Check.REBUILD, "all workloads ran again after " + (int)(timeline.now() - start) + " s");
     }
 }

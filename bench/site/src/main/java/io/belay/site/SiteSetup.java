@@ -21,13 +21,16 @@ final class SiteSetup
     static final String TRADES = "TRADES";
     /** The markets of the workloads. The first two machines store them, and so does a follower. */
     static final List<String> MARKETS = List.of(QUOTES, FEED, ORDERS, TRADES);
+    /** The prefix of the markets that are created and deleted while the site runs. */
+    static final String CREATED_PREFIX = "OPT-";
     static final String STORE = "bank";
     static final int SHARD_COUNT = 3;
-    /** This includes the market of the published files. */
+    /** This includes the market of the published files, but no created one. */
     static final int MARKET_COUNT = MARKETS.size() + SHARD_COUNT + 1;
     static final int BACKUP_INTERVAL_SECONDS = 10;
     static final int BACKUP_KEEP_SECONDS = 300;
 
+    static final int CLIENT_PORT = 20_125;
     static final int STORE_PORT = 20_130;
     static final int READER_PORT = 20_131;
     static final int ENGINE_PORT = 20_140;
@@ -41,6 +44,9 @@ final class SiteSetup
         market.QUOTES.snapshots=NONE
         market.FEED.snapshots=NONE
         market.TRADES.snapshots=NONE
+        markets.dynamic=OPT-*
+        market.OPT-*.snapshots=NONE
+        market.OPT-*.cold.keep=1d
         driver.profile=frugal
         compiler.priority=NORMAL
         metrics.listen=0.0.0.0:9464
@@ -134,8 +140,12 @@ final class SiteSetup
 
         installFirewalls(site, init(site, site.machines(), directory,
             SHARDS_ON_TWO_NODES + "market.followers=" + site.third().name() + "\nmarket.w.min=" + wMin));
-        final String configuration = Files.readString(directory.resolve(CONFIGURATION));
-        office.writeConfigFile(CONFIGURATION, configuration);
+        distribute(site, Files.readString(directory.resolve(CONFIGURATION)));
+    }
+
+    static void distribute(final Site site, final String configuration) throws IOException
+    {
+        site.office().writeConfigFile(CONFIGURATION, configuration);
         for (final Machine machine : site.machines())
         {
             machine.shell().writeConfigFile(CONFIGURATION, configuration);

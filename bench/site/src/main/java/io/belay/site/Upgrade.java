@@ -17,7 +17,7 @@ final class Upgrade
     /** The settings that version 0.3.0 rejects, and the fixed reply ports, which its programs cannot use. */
     private static final Pattern NEWER_SETTING = Pattern.compile("aeron\\.receiver\\.wildcard\\.port\\.range=.*|belay\\.(" +
         "node\\.\\w+\\.(serve|coordinator)|market\\.\\w+\\.snapshots|metrics\\.listen|services\\.required|" +
-        "journal\\.pool\\.files|journal\\.scrub\\.interval)=.*");
+        "journal\\.pool\\.files|journal\\.scrub\\.interval|markets\\.dynamic|market\\.[^=]+\\*\\.[^=]+)=.*");
 
     /** The services of a stage need those of the earlier stages. */
     private static final List<Set<String>> STAGES =
@@ -74,7 +74,7 @@ final class Upgrade
     }
 
     /** The upgrade guide prescribes the MTU for a network that loses packets. */
-    private static String forRelease(final String configuration, final String directory)
+    static String forRelease(final String configuration, final String directory)
     {
         return configuration.replace("${config.dir}", directory).lines().filter((line) -> !NEWER_SETTING.matcher(line).matches())
             .collect(Collectors.joining("\n", "", "\nbelay.wal.mtu=1408\n"));

@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +49,7 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
         final Usage usage = new Usage(sample.time(), sample.isWell() && !sample.hasCurrentAlert(), new EnumMap<>(Resource.class));
         for (final Machine machine : site.machines())
         {
-            machine.pids().forEach((name, pid) -> usage.addProcess(machine.name() + " " + name, pid));
+            machine.pids().forEach((name, pid) -> usage.addProcess(machine.host().name() + " " + name, pid));
             usage.addFileSystem(Resource.DISK, machine, machine.dataDirectory(), openSegmentBytes(machine));
             usage.addFileSystem(Resource.SHARED_MEMORY, machine, Host.SHARED_MEMORY, 0);
         }
@@ -92,14 +93,15 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
 
     /**
      * The uploader keeps each market's open segment in a file. That can grow for longer than the test runs, so it counts only
-     * beyond its limit.
+     * beyond its limit. The small files of created markets count in full.
      */
     private static long openSegmentBytes(final Machine machine)
     {
         final Path spools = machine.host().resolve(machine.dataDirectory().resolve("files/.belay/spools/upload"));
 
-        return Stream.ofNullable(spools.toFile().listFiles()).flatMap(Stream::of).limit(SiteSetup.MARKET_COUNT)
-            .mapToLong((file) -> Math.min(file.length(), SEGMENT_BYTES_MAX)).sum();
+        return Stream.ofNullable(spools.toFile().listFiles()).flatMap(Stream::of).map(File::length)
+            .sorted(Comparator.reverseOrder()).limit(SiteSetup.MARKET_COUNT)
+            .mapToLong((length) -> Math.min(length, SEGMENT_BYTES_MAX)).sum();
     }
 
     private void addFileSystem(final Resource resource, final Machine machine, final Path directory, final long ignoredBytes)
@@ -107,7 +109,7 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
         final File file = machine.host().resolve(directory).toFile();
         if (file.exists())
         {
-            add(resource, machine.name(), (file.getTotalSpace() - file.getFreeSpace() - ignoredBytes) >> MIB_SHIFT);
+            add(resource, machine.host().name(), (file.getTotalSpace() - file.getFreeSpace() - ignoredBytes) >> MIB_SHIFT);
         }
     }
 

@@ -25,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Shows that each check of the data passes a correct history, and fails for each kind of fault. */
 class DataCheckTest
 {
+    private static final List<String> NODES = Site.MACHINES;
     private static final List<Frame> FRAMES = List.of(frame(1, 1), frame(2, 2), frame(3, 3));
 
     private static Frame frame(final long txid, final int number)
@@ -66,16 +67,16 @@ class DataCheckTest
     @Test
     void shouldFindAReplicaThatIsMissingOrStaysBehind()
     {
-        assertFails("node=gamma} stays behind", FollowerCheck.laggingReplicas("txid", txids(5, 4, 3), txids(9, 9, 4)));
-        assertFails("node=gamma} is missing", FollowerCheck.laggingReplicas("txid", txids(5, 5), txids(9, 9)));
-        assertFails("no replica reports", FollowerCheck.laggingReplicas("txid", txids(), txids()));
-        assertEquals(List.of(), FollowerCheck.laggingReplicas("txid", txids(5, 4, 3), txids(9, 8, 5)));
+        assertFails("node=gamma} stays behind", FollowerCheck.laggingReplicas("txid", NODES, txids(5, 4, 3), txids(9, 9, 4)));
+        assertFails("node=gamma} is missing", FollowerCheck.laggingReplicas("txid", NODES, txids(5, 5), txids(9, 9)));
+        assertFails("no replica reports", FollowerCheck.laggingReplicas("txid", NODES, txids(), txids()));
+        assertEquals(List.of(), FollowerCheck.laggingReplicas("txid", NODES, txids(5, 4, 3), txids(9, 8, 5)));
     }
 
     private static Map<Map<String, String>, Double> txids(final double... values)
     {
         return IntStream.range(0, values.length).boxed()
-            .collect(Collectors.toMap((i) -> Map.of("node", Site.MACHINES.get(i)), (i) -> values[i]));
+            .collect(Collectors.toMap((i) -> Map.of("node", NODES.get(i)), (i) -> values[i]));
     }
 
     @Test
