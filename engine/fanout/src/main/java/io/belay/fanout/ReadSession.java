@@ -258,6 +258,11 @@ final class ReadSession extends ServerSession
 
     private boolean sendStart(final Map<String, ReadPosition> from)
     {
+        if (!replies().isConnected())
+        {
+            return false; // The stream's maximum length is unknown until the driver has opened it.
+        }
+
         final ReadStartEncoder start = new ReadStartEncoder().wrapAndApplyHeader(staging, 0, header);
         start.session(id());
         final ReadStartEncoder.PositionsEncoder positions = start.positionsCount(from.size());
