@@ -40,6 +40,8 @@ final class SimEntry
     long incarnation = Long.MAX_VALUE;
     /** One bit for each disk on which the entry is durable. */
     int disks;
+    /** Like {@link #disks}, including those that have been replaced. */
+    int disksEver;
     /** One bit for each journal that has appended the entry, fsynced or not. Tracked only with early acknowledgements. */
     int journals;
     /** The true time at which the owner sent the entry first. */

@@ -62,7 +62,7 @@ final class SimFollowers
     /** Checks that a frame that has become visible has been stored on enough disks. */
     static void checkDisks(final SimMarket market, final SimEntry frame, final Supplier<String> event)
     {
-        Property.TWO_DISKS.check(market.definition.wMin() < 2 || Integer.bitCount(frame.disks) >= 2,
+        Property.TWO_DISKS.check(market.definition.wMin() < 2 || Integer.bitCount(frame.disksEver) >= 2,
             () -> frame + " of " + market + " is on one disk, but " + event.get());
     }
 

@@ -214,6 +214,7 @@ final class SimHistory
     private void add(final SimMarket market, final Live live, final SimEntry entry)
     {
         entry.disks |= disk;
+        entry.disksEver |= disk;
         market.epoch(entry.epoch).isEstablished |= !entry.isEpochStart();
         live.highestHlc = Math.max(live.highestHlc, entry.hlc);
         live.entries.add(entry);

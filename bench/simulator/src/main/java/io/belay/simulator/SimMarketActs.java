@@ -6,8 +6,6 @@ import io.belay.sbe.client.Command;
 import io.belay.simulator.SimMarketList.Verb;
 import io.belay.wire.Epoch;
 
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -167,16 +165,15 @@ final class SimMarketActs
     }
 
     /**
-     * An emptied owner may stop restoring its log at an epoch of another node. It then no longer knows that it is the owner, and
-     * an operator must promote the standby. That is a limit of replication, with or without a market list.
+     * An emptied owner may stop restoring its log at an epoch with another owner or standby. It then cannot continue, and
+     * an operator must stop it and promote the standby. That is a limit of replication, with or without a market list.
      */
     private void promoteAfterInterruptedRestore(final SimMarket market)
     {
-        final SimNode newest =
-            Collections.max(world.nodes(), Comparator.comparingLong((node) -> world.durable(node.nodeId).lastEpoch(market)));
-        final long epoch = world.durable(newest.nodeId).lastEpoch(market);
+        final long epoch =
+            world.nodes().stream().mapToLong((node) -> world.durable(node.nodeId).lastEpoch(market)).max().orElseThrow();
         final long marketId = market.definition.marketId();
-        if (Epoch.NONE == epoch || newest.disk.isDeleted(marketId) || !world.ownersOf(marketId).isEmpty())
+        if (Epoch.NONE == epoch || world.node(SimWorld.ALPHA).disk.isDeleted(marketId))
         {
             return;
         }
@@ -186,9 +183,14 @@ final class SimMarketActs
             !market.epoch(epoch).start().journalIds.contains(owner.disk.journal().journalId()))
         {
             world.tally().onMarketEvent("promotion after an interrupted restore");
-            final SimClient operator = world.addClient(newest);
-            world.passChecked(SimNode.HEARTBEAT_NS);
-            operator.command(Command.PROMOTE, market.definition, newest, true);
+            final SimNode standby =
+                world.node(world.holders(marketId, epoch).stream().filter((id) -> id != owner.nodeId).findAny().orElseThrow());
+            final SimClient operator = world.addClient(standby);
+            world.kill(owner);
+            world.passChecked(2 * SimNode.REPLICA_TIMEOUT_NS);
+            operator.command(Command.PROMOTE, market.definition, standby, true);
+            list.awaitCommands();
+            owner.start();
             list.awaitCommands();
         }
     }
