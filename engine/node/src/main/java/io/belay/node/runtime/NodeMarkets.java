@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,6 +33,8 @@ import java.util.stream.Collectors;
 final class NodeMarkets implements MarketHost, Agent
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Leaves most of the agents' time to the running markets, while many new ones start. */
+    private static final long START_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Supplier<NodeConfig> config;
     private final StoredMarketList stored;
@@ -169,6 +172,7 @@ final class NodeMarkets implements MarketHost, Agent
             if (null == reason)
             {
                 names.remove();
+                LockSupport.parkNanos(names.hasNext() ? START_INTERVAL_NS : 0);
             }
             else if (null == firstProblem)
             {

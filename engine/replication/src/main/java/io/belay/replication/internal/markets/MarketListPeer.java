@@ -17,9 +17,9 @@ import java.util.List;
 final class MarketListPeer
 {
     private static final int NOT_MERGED = -1;
-    private static final int RECORDS_PER_MESSAGE = 40;
+    private static final int RECORDS_PER_MESSAGE = 16;
     /** Leaves most of the stream to the messages of failovers. */
-    private static final int UNRECEIVED_MAX = 8 * RECORDS_PER_MESSAGE;
+    private static final int UNRECEIVED_MAX = 20 * RECORDS_PER_MESSAGE;
     private static final int UNAPPLIED_MAX = 8192;
     private static final int IDLE_TICKS = 10;
     private static final byte[] NO_RECORDS = {};
@@ -54,6 +54,8 @@ final class MarketListPeer
 
         // This node's changes.
         int sentCount;
+        /** New markets are confirmed in small groups, because all markets of a group start their first epoch at once. */
+        boolean hasSentOpenMarket;
         int deliveredCount;
         int deliveredAtLastTick;
         int acknowledgedCount = NOT_MERGED;
@@ -245,14 +247,14 @@ final class MarketListPeer
     {
         final int first = session.sentCount;
         final boolean hasWindow = NOT_MERGED != session.acknowledgedCount && first - session.deliveredCount < UNRECEIVED_MAX &&
-            first - session.acknowledgedCount < UNAPPLIED_MAX;
+            first - session.acknowledgedCount < (session.hasSentOpenMarket ? 2 * RECORDS_PER_MESSAGE : UNAPPLIED_MAX);
         final int end = hasWindow ? Math.min(version.changeCount(), first + RECORDS_PER_MESSAGE) : first;
         if (end == first && !isUpdateDue)
         {
             return 0;
         }
 
-        final byte[] records = end == first ? NO_RECORDS : MarketRecord.encode(store.changes(first, end));
+        final byte[] records = end == first ? NO_RECORDS : encode(store.changes(first, end));
         announcedFreeCount = host.freeCount();
         encoder.wrapAndApplyHeader(staging, 0, header)
             .instance(self.instance()).journalId(self.journalId()).digest(version.digest()).peerInstance(session.instance)
@@ -269,5 +271,12 @@ final class MarketListPeer
         silentTicks = 0;
 
         return end > first ? 1 : 0;
+    }
+
+    private byte[] encode(final List<MarketRecord> records)
+    {
+        session.hasSentOpenMarket = records.get(records.size() - 1).isOpen();
+
+        return MarketRecord.encode(records);
     }
 }
