@@ -34,7 +34,7 @@ final class NodeMarkets implements MarketHost, Agent
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     /** Leaves most of the agents' time to the running markets, while many new ones start. */
-    private static final long START_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long START_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(1_500);
 
     private final Supplier<NodeConfig> config;
     private final StoredMarketList stored;
@@ -172,7 +172,7 @@ final class NodeMarkets implements MarketHost, Agent
             if (null == reason)
             {
                 names.remove();
-                LockSupport.parkNanos(names.hasNext() ? START_INTERVAL_NS : 0);
+                LockSupport.parkNanos(names.hasNext() ? pauseAfterNs(name) : 0);
             }
             else if (null == firstProblem)
             {
@@ -182,6 +182,14 @@ final class NodeMarkets implements MarketHost, Agent
         problem = firstProblem;
         freeCount = wiring.freeCount();
         onChanged.run();
+    }
+
+    /** A standby stays ahead, because the owner polls every market that waits for it. */
+    private long pauseAfterNs(final String name)
+    {
+        final boolean isOwner = config.get().self().id() == wiring.get(MarketId.of(name)).definition().ownerNodeId();
+
+        return isOwner ? START_INTERVAL_NS : START_INTERVAL_NS / 6;
     }
 
     private String tryToStart(final String name)
