@@ -252,7 +252,7 @@ final class ColdUploadSession implements SupervisedWorker.Session
             .shownPositions((name) -> markets.containsKey(name) ? markets.get(name).retentionPosition() : FIRST_ENTRY);
         try (BelayReader reader = BelayReader.connect(settings))
         {
-            // The reader may skip the entries of a market that appeared just before it. Resuming that one replaces the reader.
+            // The reader may skip entries of a market that appeared just before it. Resuming that market replaces the reader.
             reader.positions().keySet().stream().filter((name) -> !markets.containsKey(name) && !isDeleted(name)).toList()
                 .forEach((name) -> add(name, true));
             runPeriodicTasks();

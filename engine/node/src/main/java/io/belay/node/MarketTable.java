@@ -68,7 +68,7 @@ public final class MarketTable
     private int slots;
     private int nameLengthMax;
     private UnsafeBuffer buffer;
-    /** The number of rows for which the file has room, and the number that it has, including removed ones. */
+    /** The number of rows for which the file has space, and the number that it has, including removed ones. */
     private int room;
     private int used;
 

@@ -235,7 +235,7 @@ public final class Replication
         }
     }
 
-    /** Disconnects from a node that is no market's replica or follower. Call this on the control thread. */
+    /** Disconnects from a node that is neither a replica nor a follower. Call this on the control thread. */
     public void removeNode(final int nodeId)
     {
         tasks.owner().execute(() -> ownerAgent.markets().onNodeRemoved(nodeId));

@@ -18,7 +18,7 @@ public final class MarketLifecycle
     {
     }
 
-    /** Returns the state for a table that has no room for a note. A problem takes precedence over CLOSED. */
+    /** Returns the state for a table that has no space for a note. A problem takes precedence over CLOSED. */
     public static String stateOf(final NodeStatus.Market row)
     {
         return row.isConflicting() ? "CONFLICT" : row.isClosed() && row.isWell() ? "CLOSED" : row.state();

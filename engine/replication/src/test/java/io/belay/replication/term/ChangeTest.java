@@ -345,12 +345,12 @@ class ChangeTest
     void shouldExplainInvalidTargetNode()
     {
         assertEquals("REFUSED W=2 node 'delta' is not configured here; the configured nodes are alpha, beta, gamma. Add the " +
-            "node to this node's configuration file, and restart this node",
+            "node to this node's configuration file, and run 'belay config reload'",
             alpha.command(Command.ASSIGN, BTC, "delta", false, false));
         assertEquals("REFUSED W=2 node 'alpha' owns the market, and cannot be its standby too; name another node",
             alpha.command(Command.ASSIGN, BTC, TestNodes.ALPHA));
         assertEquals("REFUSED W=0 node 'delta' is not configured here; the configured nodes are alpha, beta, gamma. Add the " +
-            "node to this node's configuration file, and restart this node", promoteAllOf("delta"));
+            "node to this node's configuration file, and run 'belay config reload'", promoteAllOf("delta"));
         assertEquals("REFUSED W=0 node 'gamma' owns no market that this node knows", promoteAllOf("gamma"));
         assertEquals("DONE W=0 2 of 2 markets", promoteAllOf("alpha"));
         assertEquals("REFUSED W=0 node 'beta' is the node being promoted; name the node that currently owns the markets",
