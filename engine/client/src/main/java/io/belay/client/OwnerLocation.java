@@ -30,6 +30,7 @@ final class OwnerLocation
     private boolean isStalled;
     private boolean isSearching;
     private boolean isFenced;
+    private boolean hasLostSession;
     private BelayException.Code errorCode;
     private String errorMessage;
 
@@ -124,6 +125,7 @@ final class OwnerLocation
             reportedEpoch = Math.max(reportedEpoch, ofEpoch);
             ownerName = owner.nodeName();
             isSearching = false;
+            hasLostSession = false;
             errorCode = null;
             clearResponses();
         }
@@ -164,11 +166,23 @@ final class OwnerLocation
         return !unawareNodes.isEmpty() && unawareNodes.size() == nonOwners.size();
     }
 
+    void onAnySessionLost()
+    {
+        hasLostSession = 0 != epoch;
+    }
+
+    /** Returns whether a node may have restarted since an owner's last claim. With a new disk, it learns of markets late. */
+    boolean hasLostSession()
+    {
+        return hasLostSession;
+    }
+
     /** Ends the search for a market that does not exist. */
     void onUnknown(final String why)
     {
         isSearching = false;
         session = null;
+        hasLostSession = false;
         ownerName = "";
         clearResponses();
         setError(BelayException.Code.UNKNOWN_MARKET, why);

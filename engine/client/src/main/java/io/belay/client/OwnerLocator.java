@@ -156,6 +156,7 @@ final class OwnerLocator
         lastOpenNs = session.isGranted() ? timeNs : lastOpenNs;
         for (final Market market : markets.values())
         {
+            market.ownerLocation().onAnySessionLost();
             if (market.ownerLocation().isAt(session))
             {
                 onOwnerLost(market, timeNs);
@@ -384,7 +385,7 @@ final class OwnerLocator
         }
 
         if (location.isUnknownToAll() && (nowNs - location.lostNs() >= timeoutNs ||
-            ((owner.isEmpty() || location.hasDeniedOwnership(owner)) &&
+            (!location.hasLostSession() && (owner.isEmpty() || location.hasDeniedOwnership(owner)) &&
             sessions.allReachableMatch(location::hasDeniedOwnership))))
         {
             forget(market);

@@ -65,6 +65,21 @@ class MarketLifeCycleTest
     }
 
     @Test
+    void shouldKeepSearchingWhileARestartedNodeDoesNotKnowTheMarket()
+    {
+        final Market market = rig.connect().market();
+        alpha.marketCodes.addAll(Collections.nCopies(1000, UNKNOWN_MARKET));
+        rig.streams.die(alpha.responses, 0);
+        rig.pollFor(500);
+        assertTrue(alpha.marketCodes.size() < 1000);
+        assertEquals(Market.TRY_LATER, rig.append(market, 8));
+
+        alpha.marketCodes.clear();
+        rig.pollFor(200);
+        assertEquals(1, rig.append(market, 8));
+    }
+
+    @Test
     void shouldOpenAMarketThatWasUnknownAMomentAgo()
     {
         alpha.marketCodes.add(UNKNOWN_MARKET);
