@@ -34,12 +34,14 @@ public final class JournaledFrames implements FrameSource
     private final Journal journal;
     private final FrameSource source;
     private final CommittedFrames frames = new CommittedFrames();
-    private final JournalLog log;
     private final FrameHandler onEntry = this::store;
     private final LongUnaryOperator storedTxid;
     private final Map<String, ReadPosition> added = new HashMap<>();
     /** The deleted markets whose stored frames may still have to be delivered, by id. */
     private final Map<Long, String> deleted = new HashMap<>();
+    /** The handled positions of the markets that the source did not have at the start. */
+    private final Map<String, ReadPosition> absent;
+    private JournalLog log;
     private Consumer<Map<String, ReadPosition>> addedHandler = (starts) -> { };
     private Consumer<Map<Long, String>> droppedHandler = (names) -> { };
     private boolean hasSourceFailed;
@@ -72,17 +74,24 @@ public final class JournaledFrames implements FrameSource
         this.journal = journal;
         storedTxid = (marketId) -> lastTxid(journal.markets().getOrCreate(marketId));
         source = opener.apply(endPositions(handled));
-        long from = journal.durableSequence() + 1;
         final Map<String, ReadPosition> starts = new TreeMap<>(source.positions());
         handled.keySet().stream().filter(changes::isDeleted).forEach((market) -> deleted.put(MarketId.of(market), market));
         deleted.values().forEach((market) -> starts.put(market, handled.get(market)));
         changes.listener(this::onChange);
+        starts.replaceAll(handled::getOrDefault);
+        starts.forEach(frames::add);
+        absent = new HashMap<>(handled);
+        absent.keySet().removeAll(starts.keySet());
+        openLog(starts);
+    }
+
+    private void openLog(final Map<String, ReadPosition> starts)
+    {
+        long from = journal.durableSequence() + 1;
         for (final Map.Entry<String, ReadPosition> market : starts.entrySet())
         {
-            final ReadPosition position = handled.getOrDefault(market.getKey(), market.getValue());
-            frames.add(market.getKey(), position);
             from = Math.min(
-                from, journal.sequenceNotAfter(MarketId.of(market.getKey()), Math.max(1, position.position())));
+                from, journal.sequenceNotAfter(MarketId.of(market.getKey()), Math.max(1, market.getValue().position())));
         }
 
         final Watermarks watermarks = new Watermarks();
@@ -114,7 +123,7 @@ public final class JournaledFrames implements FrameSource
         }
         else if (!frames.follows(marketId))
         {
-            added.put(change.market(), change.start());
+            added.put(change.market(), absent.getOrDefault(change.market(), change.start()));
         }
     }
 
@@ -124,6 +133,12 @@ public final class JournaledFrames implements FrameSource
         {
             addedHandler.accept(added);
             added.forEach(frames::add);
+            if (absent.keySet().removeAll(added.keySet()))
+            {
+                log.close(); // It has skipped the stored frames of those markets.
+                openLog(frames.positions());
+            }
+
             added.clear();
         }
     }

@@ -94,6 +94,8 @@ public final class RemoteFrames
     private boolean hasUndelivered;
     private boolean hasFeatures;
     private boolean isStale;
+    private boolean isAwaitingMarket;
+    private long marketDeadlineNs;
     private int missingFirstFrameCount;
     private boolean serverReportsLag;
     private int source;
@@ -467,19 +469,37 @@ public final class RemoteFrames
         markets.onStart(starts);
         if (!markets.unknown().isEmpty())
         {
-            end = new ReaderException(ReaderException.Code.UNKNOWN_MARKET,
-                "node '" + node + "' has no market " + String.join(", ", markets.unknown()));
+            onUnknownMarket(new ReaderException(ReaderException.Code.UNKNOWN_MARKET,
+                "node '" + node + "' has no market " + String.join(", ", markets.unknown())));
             return;
         }
 
         nodeName = node;
         isStarted = true;
+        isAwaitingMarket = false;
         sessionFrameCount = 0;
         source = sourceId;
         startCount++;
         startTimeoutCount = 0;
         hasReceived = true;
         sendHeartbeatSoon();
+    }
+
+    /** A node that is catching up learns of created markets late, so the reader tries all servers for a while. */
+    private void onUnknownMarket(final ReaderException error)
+    {
+        final long nowNs = clock.nanoTime();
+        marketDeadlineNs = isAwaitingMarket ? marketDeadlineNs : nowNs + REFUSAL_WAIT_NS;
+        isAwaitingMarket = nowNs - marketDeadlineNs < 0;
+        if (isAwaitingMarket)
+        {
+            switchServer(nowNs);
+            retry.onSent(nowNs); // Delays the request, because each one makes a server open files.
+        }
+        else
+        {
+            end = error;
+        }
     }
 
     /** Delivers a frame. Returns false if the handler refuses it, so that the stream delivers it again. */
@@ -581,6 +601,10 @@ public final class RemoteFrames
             clock.nanoTime() - refusalDeadlineNs < 0)
         {
             sessionNs = clock.nanoTime(); // Keep repeating the request at this server.
+        }
+        else if (ReadCode.UNKNOWN_MARKET == code && markets.isPositioned() && !markets.isExhausted())
+        {
+            onUnknownMarket(ReaderException.fromServer(ReadCodes.of(code), decoder.text(), markets.known().keySet()));
         }
         else
         {

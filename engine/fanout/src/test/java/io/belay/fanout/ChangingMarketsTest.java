@@ -370,6 +370,43 @@ class ChangingMarketsTest
     }
 
     @Test
+    void shouldWaitForALimitedTimeForANodeThatLacksAMarket() throws IOException
+    {
+        final Node beta = new Node();
+        alpha.create("A");
+        final List<RoutedFrames> failing = List.of(remote(context()), remote(context().markets("A")));
+        final List<RoutedFrames> waiting = List.of(remote(context()), remote(context().markets("A")));
+        nodes.remove(alpha);
+        for (final RoutedFrames reader : failing)
+        {
+            assertEquals(ReaderException.Code.UNKNOWN_MARKET,
+                assertThrows(ReaderException.class, () -> IntStream.range(0, 2000).forEach((i) -> poll(reader))).code());
+        }
+
+        IntStream.range(0, 150).forEach((i) -> waiting.forEach(this::poll));
+        beta.create("A").append("A");
+        waiting.forEach((reader) -> expect(reader, "A1"));
+    }
+
+    @Test
+    void shouldDeliverStoredFramesOfAMarketThatTheNodeGetsLate() throws IOException
+    {
+        final Path path = directory.resolve("copy");
+        try (BelayReader copy = BelayReader.connect(context().journal(path)))
+        {
+            alpha.create("A").append("A").append("A").create("B").append("B");
+            expect(copy, "A1", "A2", "B1"); // It does not save its positions.
+        }
+
+        final Node beta = new Node().create("B").append("B");
+        final BelayReader restarted =
+            closeLater(BelayReader.connect(context().aeronDirectoryName(beta.path.toString()).journal(path)));
+        expect(restarted, "B1");
+        beta.create("A").append("A").append("A").append("A").append("B");
+        expect(restarted, "A1", "A2", "A3", "B2");
+    }
+
+    @Test
     void shouldPassChangesThroughDropCopy() throws IOException
     {
         final BelayReader.Context settings = context().name("copy").journal(directory.resolve("copy"));
