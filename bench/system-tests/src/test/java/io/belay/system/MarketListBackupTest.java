@@ -1,7 +1,9 @@
 package io.belay.system;
 
 import io.belay.cli.common.BackupPurge;
+import io.belay.client.Operator;
 import io.belay.files.cold.ColdConfig;
+import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.DirectoryObjectStore;
@@ -131,5 +133,27 @@ class MarketListBackupTest
         final Path file = cluster.with("belay.market.BTC-*.cold.snapshots", "1").file(ALPHA);
         ConfigReloads.publish(cluster.directoryOf(ALPHA), Settings.load(List.of(file), Map.of(), new Properties()));
         Await.until("the older snapshot is pruned", () -> 1 == storedSnapshots(), cluster::log);
+    }
+
+    @Test
+    void shouldNotUploadTheTombstonesOfARehearsalThatHasDeletedAllItsMarkets() throws IOException
+    {
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 1, 100);
+        cluster.files().start(ALPHA);
+        Await.until("the first upload", () -> null == refusal(1), this::status);
+        try (Cluster drill = Cluster.withDriver(Files.createDirectory(directory.resolve("drill"))))
+        {
+            expect(0, "", belay("rebuild", drill.directoryOf(ALPHA), "--from", cold, "--rehearsal", "--node-id", 1));
+            drill.with(FilesKeys.COLD, cold.toString()).startNodes();
+            drill.market(BTC).append(ALPHA, 1, 100);
+            final Operator operator = drill.connect(ALPHA).operator();
+            assertTrue(operator.closeMarkets(List.of(BTC), Cluster.TIMEOUT_NS).isDone(), drill::log);
+            assertTrue(operator.deleteMarkets(List.of(BTC), true, Cluster.TIMEOUT_NS).isDone(), drill::log);
+            drill.files().start(ALPHA)
+                .awaitLine("belay: cold tier: the market list is not backed up: this cluster is a rehearsal").close();
+        }
+
+        assertNull(new ColdMarketList(new DirectoryObjectStore(cold)).read().get(ID));
     }
 }

@@ -154,7 +154,8 @@ final class MarketListUpload
 
         retryNs = System.nanoTime() + RETRY_NS; // Reading the journal is expensive.
         final Markets journal = context.node().markets();
-        boolean isRehearsal = false;
+        // The journal omits deleted markets, but their records have the mark.
+        boolean isRehearsal = LongStream.of(local.ids()).anyMatch((id) -> Rehearsal.isMarked(local.get(id).originJournalId()));
         for (final MarketHistory history : journal.all())
         {
             isRehearsal |= Rehearsal.isMarked(ColdMarketWriter.originOf(history));

@@ -1,5 +1,7 @@
 package io.belay.files.cold;
 
+import io.belay.journal.internal.markets.RehearsalMark;
+
 /**
  * Marks a journal created by {@code rebuild --rehearsal}, using a fixed value in the upper 32 bits of the journal id.
  * <p>
@@ -9,9 +11,6 @@ package io.belay.files.cold;
  */
 public final class Rehearsal
 {
-    private static final long MARK = 0x5245_4845L << Integer.SIZE;
-    private static final long RANDOM_BITS = 0xFFFF_FFFFL;
-
     private Rehearsal()
     {
     }
@@ -19,11 +18,11 @@ public final class Rehearsal
     /** Returns a marked journal id whose lower 32 bits come from the given random number. */
     public static long journalId(final long random)
     {
-        return MARK | (random & RANDOM_BITS);
+        return RehearsalMark.addTo(random);
     }
 
     public static boolean isMarked(final long journalId)
     {
-        return MARK == (journalId & ~RANDOM_BITS);
+        return RehearsalMark.isIn(journalId);
     }
 }

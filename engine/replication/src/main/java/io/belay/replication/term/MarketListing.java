@@ -1,6 +1,8 @@
 package io.belay.replication.term;
 
 import io.belay.journal.CommonPoint;
+import io.belay.journal.EpochChain;
+import io.belay.journal.internal.markets.RehearsalMark;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.internal.markets.ListedMarket;
 import io.belay.replication.log.MarketLog;
@@ -117,6 +119,21 @@ final class MarketListing implements ListedMarket
     public long originJournalId()
     {
         return CommonPoint.origin(isOwner() ? market.log().chain() : market.sharedState().chain());
+    }
+
+    @Override
+    public long recordedOrigin()
+    {
+        final EpochChain chain = isOwner() ? market.log().chain() : market.sharedState().chain();
+        for (int i = chain.size() - 1; i > 0; i--)
+        {
+            if (RehearsalMark.isIn(chain.ownerJournalId(i)))
+            {
+                return chain.ownerJournalId(i);
+            }
+        }
+
+        return CommonPoint.origin(chain);
     }
 
     @Override

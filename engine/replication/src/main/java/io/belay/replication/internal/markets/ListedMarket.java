@@ -28,6 +28,9 @@ public interface ListedMarket
     /** Returns the journal in which the market's history began, or 0 if it has not begun. */
     long originJournalId();
 
+    /** Returns the origin for a record. A rehearsal names its own journal, so that its records never apply to the real backup. */
+    long recordedOrigin();
+
     /** Returns the last txid that this node has stored and knows to be committed. */
     long committedTxid();
 

@@ -221,7 +221,7 @@ abstract class MarketChange
         {
             final ListedMarket listed = directory.market(market.marketId());
 
-            return MarketRecord.advanced(market.marketId(), market.name(), state, null == listed ? 0 : listed.originJournalId());
+            return MarketRecord.advanced(market.marketId(), market.name(), state, null == listed ? 0 : listed.recordedOrigin());
         }).toList();
     }
 

@@ -1,6 +1,7 @@
 package io.belay.replication.internal.markets;
 
 import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.journal.internal.markets.RehearsalMark;
 import io.belay.sbe.lease.MarketListUpdateDecoder;
 import io.belay.sbe.lease.MarketListUpdateEncoder;
 import io.belay.sbe.lease.MessageHeaderEncoder;
@@ -182,7 +183,8 @@ final class MarketListPeer
         }
 
         final ListedMarket market = directory.market(received.marketId());
-        final long origin = null == market ? 0 : market.originJournalId();
+        // A node of a rehearsal may receive a record before the epoch that has the mark.
+        final long origin = null == market || RehearsalMark.isIn(received.originJournalId()) ? 0 : market.originJournalId();
         final boolean isForeign = 0 != origin && 0 != received.originJournalId() && origin != received.originJournalId();
         final MarketRecord known = store.list().get(received.marketId());
         if (isForeign && !received.isConflicting() && (null == known || !known.isConflicting()))
