@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -28,9 +29,14 @@ public final class MarketListFile
     /** "BML1". */
     private static final int MAGIC = 0x314C_4D42;
     private static final int HEADER_LENGTH = 3 * Integer.BYTES;
+    /**
+     * The content of the block that follows the last change once that is fsynced, so that damage to the change does not look like
+     * a torn write. The next change replaces it, so a torn trailer never precedes a valid block.
+     */
+    private static final byte[] TRAILER = {1};
 
     private final Path file;
-    /** The end of the last valid block that has been read or written. */
+    /** The end of the last valid block that has been read or written, not counting the trailer. */
     private long end;
     /** The length and checksum of that block, which show whether the file has been replaced. */
     private int lastLength;
@@ -73,13 +79,15 @@ public final class MarketListFile
             final long size = Files.size(file);
             end = 0 == end || size < end || !hasLastBlock() ? 0 : end;
             in.skipNBytes(end);
-            for (byte[] block = readBlock(in, size - end); null != block; block = readBlock(in, size - end))
+            byte[] block = readBlock(in, size - end);
+            while (null != block && !Arrays.equals(TRAILER, block))
             {
                 MarketRecord.decode(block).forEach(consumer);
                 advance(block);
+                block = readBlock(in, size - end);
             }
 
-            if (end < size)
+            if (end + HEADER_LENGTH + TRAILER.length < size)
             {
                 requireNoLaterBlock();
             }
@@ -132,7 +140,7 @@ public final class MarketListFile
         {
             in.skipNBytes(end);
             final byte[] rest = in.readAllBytes();
-            int offset = 0;
+            int offset = Arrays.equals(TRAILER, readBlock(new ByteArrayInputStream(rest), rest.length)) ? 1 : 0;
             while (offset < rest.length &&
                 null == readBlock(new ByteArrayInputStream(rest, offset, rest.length), rest.length - offset))
             {
@@ -191,8 +199,6 @@ public final class MarketListFile
         }
 
         final byte[] block = MarketRecord.encode(records);
-        final ByteBuffer bytes = ByteBuffer.allocate(HEADER_LENGTH + block.length).order(ByteOrder.LITTLE_ENDIAN)
-            .putInt(MAGIC).putInt(block.length).putInt(checksum(block)).put(block).flip();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE))
         {
             if (channel.size() < end)
@@ -200,12 +206,9 @@ public final class MarketListFile
                 throw new IOException(file + " was deleted or truncated: stop the node, and put another node's copy there");
             }
 
-            channel.truncate(end).position(end);
-            while (bytes.hasRemaining())
-            {
-                channel.write(bytes);
-            }
+            write(channel.truncate(end).position(end), block);
             channel.force(true);
+            writeTrailer(channel);
         }
 
         if (0 == end)
@@ -213,5 +216,31 @@ public final class MarketListFile
             sync(file.toAbsolutePath().getParent());
         }
         advance(block);
+    }
+
+    private void writeTrailer(final FileChannel channel)
+    {
+        try
+        {
+            write(channel, TRAILER);
+            if (0 == end)
+            {
+                channel.force(true); // After a rebuild, the first block is the whole list.
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // The change is durable, and other processes may have read it, so it must not be reported as failed.
+        }
+    }
+
+    private static void write(final FileChannel channel, final byte[] block) throws IOException
+    {
+        final ByteBuffer bytes = ByteBuffer.allocate(HEADER_LENGTH + block.length).order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(MAGIC).putInt(block.length).putInt(checksum(block)).put(block).flip();
+        while (bytes.hasRemaining())
+        {
+            channel.write(bytes);
+        }
     }
 }

@@ -23,6 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class MarketListFileTest
 {
+    private static final int TRAILER_LENGTH = 13;
+
     @TempDir
     Path directory;
     private Path path;
@@ -34,7 +36,7 @@ class MarketListFileTest
     {
         path = directory.resolve(MarketListFile.FILE);
         append("A");
-        firstLength = (int)Files.size(path);
+        firstLength = (int)Files.size(path) - TRAILER_LENGTH;
         append("B", "C");
         bytes = Files.readAllBytes(path);
     }
@@ -53,9 +55,9 @@ class MarketListFileTest
     }
 
     @Test
-    void shouldNeitherReadNorOverwriteAFileThatIsDamagedBeforeItsLastBlock() throws IOException
+    void shouldNeitherReadNorOverwriteAFileThatIsDamagedBeforeItsTrailer() throws IOException
     {
-        for (int bit = 0; bit < firstLength * Byte.SIZE; bit++)
+        for (int bit = 0; bit < (bytes.length - TRAILER_LENGTH) * Byte.SIZE; bit++)
         {
             final byte[] damaged = bytes.clone();
             damaged[bit / Byte.SIZE] ^= (byte)(1 << (bit % Byte.SIZE));
@@ -75,7 +77,7 @@ class MarketListFileTest
         {
             Files.write(path, Arrays.copyOf(Arrays.copyOf(bytes, length), isZeroFilled ? bytes.length : length));
             final MarketListFile follower = new MarketListFile(directory);
-            assertEquals("A", poll(follower));
+            assertEquals(length < bytes.length - TRAILER_LENGTH ? "A" : "ABC", poll(follower));
             append("D");
             assertEquals("D", poll(follower));
             assertEquals("", poll(follower));
@@ -101,5 +103,17 @@ class MarketListFileTest
         MarketNamesFile.addTo(names, directory.resolve("journal"));
 
         assertEquals(Set.of("A", "B", "C"), names.names());
+    }
+
+    @Test
+    void shouldReportAnOldTrailerOnlyIfTheChangeThatReplacedItWasFsynced() throws IOException
+    {
+        System.arraycopy(bytes, bytes.length - TRAILER_LENGTH, bytes, firstLength, TRAILER_LENGTH);
+        Files.write(path, bytes);
+        assertThrows(IOException.class, () -> MarketListFile.read(directory));
+
+        Files.write(path, Arrays.copyOf(bytes, bytes.length - TRAILER_LENGTH));
+        append("D");
+        assertEquals("AD", poll(new MarketListFile(directory)));
     }
 }
