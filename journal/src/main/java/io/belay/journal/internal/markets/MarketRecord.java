@@ -73,7 +73,9 @@ public record MarketRecord(
     {
         if (isDeleted() || other.isDeleted())
         {
-            return isDeleted() ? this : advanced(marketId, name, State.DELETED, other.originJournalId);
+            final long origin = 0 == other.originJournalId ? originJournalId : other.originJournalId;
+
+            return isDeleted() ? this : advanced(marketId, name, State.DELETED, origin);
         }
 
         final boolean isPlacedTwice = hasPlacement() && other.hasPlacement() && placement() != other.placement();

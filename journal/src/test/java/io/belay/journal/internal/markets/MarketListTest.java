@@ -96,4 +96,11 @@ class MarketListTest
             }
         }
     }
+
+    @Test
+    void shouldKeepTheOriginOfAClosedMarketUnlessItsTombstoneHasOne()
+    {
+        assertEquals(DELETED, listOf(CLOSED, MarketRecord.advanced(ID, "", MarketRecord.State.DELETED, 0)).get(ID));
+        assertEquals(8, CLOSED.merge(MarketRecord.advanced(ID, "", MarketRecord.State.DELETED, 8)).originJournalId());
+    }
 }
