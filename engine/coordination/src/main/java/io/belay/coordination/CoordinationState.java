@@ -220,8 +220,10 @@ public final class CoordinationState
     }
 
     /**
-     * Forgets deleted markets. Coordinators of 0.3.0 ignore this command, so it changes nothing that concerns other markets. A
-     * stale replica may report a market again, but gets no permit without the other replica's report.
+     * Forgets deleted markets. Coordinators of 0.3.0 ignore this command, so they keep the permits, and may refuse a later
+     * NodeRemoval that upgraded members accept.
+     * <p>
+     * A stale replica may report a market again, but gets no permit without the other replica's report.
      */
     private int onMarketRemoval(final MarketRemovalDecoder removal, final MutableDirectBuffer response)
     {

@@ -139,7 +139,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
 
     /**
      * Makes the coordinators and this arbiter forget a deleted market. Call this once the agents have dropped the market, and
-     * again at each start, because the command may have been lost. Thread-safe, and does not block.
+     * again at each start if it is recent, because the command may have been lost. Thread-safe, and does not block.
      */
     public void forgetMarket(final long marketId)
     {
