@@ -421,7 +421,7 @@ public final class JournalFiles
             index--;
         }
 
-        final SealedMarkets sealed = index < 0 ? null : SealedMarkets.at(all, index, deletedMarkets());
+        final SealedMarkets sealed = index < 0 ? null : SealedMarkets.at(all, index, deleted.refreshLeniently());
         if (null != sealed && sealed.isDeduplicationIncomplete() && mayRetry)
         {
             refresh(); // A running writer deletes the tables of one file when it seals the next.
@@ -434,21 +434,9 @@ public final class JournalFiles
         return markets;
     }
 
-    private DeletedMarkets deletedMarkets()
-    {
-        try
-        {
-            return deleted.refresh();
-        }
-        catch (final IOException ex)
-        {
-            return deleted; // The other markets are still correct. The node and verification report the damaged list.
-        }
-    }
-
     private void replayFrom(final long first, final Markets markets)
     {
-        markets.ignoring(deletedMarkets()).removeDeleted();
+        markets.ignoring(deleted.refreshLeniently()).removeDeleted();
         try (JournalReader reader = newReader(first))
         {
             int count = 1;

@@ -177,6 +177,34 @@ class DeletedMarketsTest
         assertOnlyLiveMarkets();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRepairAlthoughTheMarketListIsDamaged(final boolean isOffline) throws IOException
+    {
+        delete(expired.marketId());
+        final Path file = directory.resolve(MarketListFile.FILE);
+        final long offset = Files.size(file);
+        storeTombstones(List.of(1L));
+        RepairRig.Fault.FLIPPED_BIT.apply(file, offset);
+        assertThrows(IOException.class, () -> MarketListFile.read(directory));
+        if (isOffline)
+        {
+            rig.close();
+            damage(RepairRig.Fault.ZEROED_SECTOR);
+            assertEquals(new OfflineRepair.Result(1, 0),
+                OfflineRepair.run(rig.config.directory(), List.of(rig::supply), System.getLogger("repair")));
+        }
+        else
+        {
+            rig.fill(1);
+            damage(RepairRig.Fault.ZEROED_SECTOR);
+            rig.pass();
+            rig.heal();
+            assertEquals(1, rig.found.size());
+            assertEquals(List.of(), rig.scrubber.damage());
+        }
+    }
+
     private void damage(final RepairRig.Fault fault) throws IOException
     {
         rig.entries.removeIf((entry) -> expired.marketId() == Entry.marketId(new UnsafeBuffer(entry), 0));

@@ -52,7 +52,7 @@ final class CycleRepair implements PendingRepair, AutoCloseable
     /** Plans the repair of a sealed file. The previous file's summary may be null. */
     static CycleRepair ofSealed(final JournalStorage storage, final CycleSummary previous, final Cycle cycle) throws IOException
     {
-        final DeletedMarkets deleted = new DeletedMarkets(storage.paths().directory()).refresh();
+        final DeletedMarkets deleted = new DeletedMarkets(storage.paths().directory()).refreshLeniently();
         final RepairPlanner planner = RepairPlanner.of(previous, Summaries.without(cycle.summary(), deleted));
         final CycleRepair repair = new CycleRepair(storage, cycle, cycle.summary().lastSequence());
         try

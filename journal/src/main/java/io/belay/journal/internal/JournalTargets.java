@@ -227,7 +227,8 @@ final class JournalTargets
                 catalog.all().stream().filter((each) -> each.firstSequence() <= cycle.firstSequence()).toList();
             if (1 == catalog.firstSequence() && (long)cycles.size() * journal.config().cycleBytes() <= REPLAY_BYTES_MAX)
             {
-                replayed = SealedMarkets.at(cycles, cycles.size() - 1, new DeletedMarkets(storage.paths().directory()).refresh());
+                replayed = SealedMarkets.at(cycles, cycles.size() - 1,
+                    new DeletedMarkets(storage.paths().directory()).refreshLeniently());
             }
 
             if (null != replayed && !replayed.isDeduplicationIncomplete())

@@ -164,7 +164,7 @@ public final class OfflineRepair
             if (endSequence > cycle.firstSequence() && StoredCycles.read(cycle, (buffer, offset) -> {}) < endSequence)
             {
                 final RepairPlanner planner = new RepairPlanner(cycle.firstSequence(), endSequence - 1, before, null);
-                planner.ignore(new DeletedMarkets(paths.directory()).refresh());
+                planner.ignore(new DeletedMarkets(paths.directory()).refreshLeniently());
                 try (CycleRepair repair = new CycleRepair(storage, cycle, endSequence - 1))
                 {
                     repair.read(planner);
@@ -265,7 +265,8 @@ public final class OfflineRepair
             if (null != cycle.summary() && ClientsFile.exists(cycle.path()) &&
                 null == ClientsFile.read(cycle.path(), cycle.summary()))
             {
-                final SealedMarkets replayed = SealedMarkets.at(cycles, i, new DeletedMarkets(paths.directory()).refresh());
+                final SealedMarkets replayed =
+                    SealedMarkets.at(cycles, i, new DeletedMarkets(paths.directory()).refreshLeniently());
                 final String problem = CycleName.clients(cycle.path()) + " is corrupt";
                 if (replayed.isDeduplicationIncomplete())
                 {

@@ -35,6 +35,19 @@ public final class DeletedMarkets implements LongPredicate
         return this;
     }
 
+    /** Like {@link #refresh}, but settles for the deletions before any damage. */
+    public DeletedMarkets refreshLeniently()
+    {
+        try
+        {
+            return refresh();
+        }
+        catch (final IOException ex)
+        {
+            return this; // The other markets are still correct. The node and verification report the damaged list.
+        }
+    }
+
     @Override
     public boolean test(final long marketId)
     {
