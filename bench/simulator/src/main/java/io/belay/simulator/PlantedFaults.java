@@ -1208,7 +1208,7 @@ final class PlantedFaults
                 "if (update.instance() != session.instance)",
                 "if (update.instance() != session.instance && 0 == update.digest()) store.submit(store.list().markets()" +
                 ".stream().map((each) -> MarketRecord.advanced(each.marketId(), each.name(), MarketRecord.State.DELETED, 0))" +
-                ".toList(), (error) -> { }); if (update.instance() != session.instance)")),
+                ".toList(), java.util.Objects::isNull); if (update.instance() != session.instance)")),
         fault("start-a-deleted-configured-market", "R30: a tombstone overrides the configuration",
             Scenario.MARKET_DELETED_WITHOUT_A_NODE, 1,
             edit("MarketList", "names.keySet().removeIf(this::isDeleted);", "")),

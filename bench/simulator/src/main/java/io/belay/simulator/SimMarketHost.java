@@ -3,10 +3,10 @@ package io.belay.simulator;
 import io.belay.journal.internal.markets.MarketList;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.replication.MarketDefinition;
-import io.belay.replication.RecordedPlacement;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.markets.MarketCommands;
 import io.belay.replication.internal.markets.MarketHost;
+import io.belay.replication.internal.placement.RecordedPlacement;
 import io.belay.replication.internal.tasks.AgentTasks;
 import io.belay.replication.internal.tasks.TaskQueue;
 

@@ -4,8 +4,8 @@ import io.belay.bench.change.PacedTrader;
 import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.system.BelaySettings;
+import io.belay.node.MarketSettings;
 import io.belay.node.NodeStatus;
-import io.belay.node.config.MarketSettings;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;

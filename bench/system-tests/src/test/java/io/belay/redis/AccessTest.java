@@ -306,6 +306,9 @@ class AccessTest
     {
         final RedisGateway gateway =
             gateways.start(config().tls(elliptic.certificate(), elliptic.key()).stallTimeout(Duration.ofSeconds(2)));
+        // The first handshake of a JVM can take longer than that timeout.
+        connectWithTls(gateways.start(config().tls(elliptic.certificate(), elliptic.key())), elliptic, "TLSv1.3")
+            .expect("PING", "+PONG");
         final Socket socket = gateways.socket(gateway);
         final RespClient client = RespClient.of(
             elliptic.clientContext().getSocketFactory().createSocket(socket, Programs.host(gateway), socket.getPort(), true));

@@ -1,12 +1,19 @@
 package io.belay.system;
 
-import static io.belay.fixture.Cluster.ALPHA;
-import static io.belay.fixture.Cluster.BETA;
-import static io.belay.system.Programs.MONITORING;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.belay.client.BelayClient;
+import io.belay.client.Market;
+import io.belay.fanout.BelayReader;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.fixture.Child;
+import io.belay.fixture.Cluster;
+import io.belay.node.RunningNode;
+import io.belay.transport.Await;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -28,19 +35,13 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.belay.client.Market;
-import io.belay.fanout.BelayReader;
-import io.belay.files.cold.RecoveryPoint;
-import io.belay.fixture.Child;
-import io.belay.fixture.Cluster;
-import io.belay.node.RunningNode;
-import io.belay.transport.Await;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import static io.belay.fixture.Cluster.ALPHA;
+import static io.belay.fixture.Cluster.BETA;
+import static io.belay.system.Programs.MONITORING;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs {@code belay metrics} and {@code belay dashboard} as processes, and queries them as Prometheus and a browser do. */
 @Tag("slow")
@@ -142,10 +143,15 @@ class MetricsTest
     {
         // Beta owns the markets of the store and the state machine, so that alpha acknowledges only the ten appends.
         startPair(Cluster.withDriver(directory).withStore(Cluster.STORE)
-            .with("belay.markets", BTC + ",limits,spare,ORDERS").with("belay.kv.limits.markets", "limits,spare")
+            .with("belay.markets", BTC + ",limits,spare,ORDERS,OLD").with("belay.kv.limits.markets", "limits,spare")
             .with("belay.market.ORDERS.owner", BETA).with("belay.market.ORDERS.standby", ALPHA)
             .with("belay.market.spare.owner", BETA).with("belay.market.spare.standby", ALPHA)
             .with("belay.market.limits.owner", BETA).with("belay.market.limits.standby", ALPHA));
+        try (BelayClient client = cluster.connect(ALPHA))
+        {
+            assertTrue(client.operator().closeMarkets(List.of("OLD"), Cluster.TIMEOUT_NS).isDone());
+            assertTrue(client.operator().deleteMarkets(List.of("OLD"), true, Cluster.TIMEOUT_NS).isDone());
+        }
         cluster.stores().serve(BETA);
         closeables.push(CountingMachine.startPrimary(CountingMachine.at(cluster, BETA)));
         final Child redis =
@@ -154,7 +160,7 @@ class MetricsTest
         final String redisAddress = redis.awaitLine("READY").output().replaceFirst("(?s).*address=(\\S+).*", "$1");
         backups.report(Map.of(BTC, new RecoveryPoint(RecoveryPoint.State.OK, 9, STORED_MS, STORED_MS, READER + "\n403")));
         final URI uri = serve("metrics", "--aeron-dir", cluster.aeronDirectory(), "--coordinator", directory + "/c1",
-            "-Dbelay.node.beta.id=2", "-Dbelay.files.cold=" + directory);
+            "-Dbelay.node.beta.id=2", "-Dbelay.markets=" + cluster.get("belay.markets"), "-Dbelay.files.cold=" + directory);
         cluster.withCoordinators(1).coordinators().start("c1");
         final String reader = "{node=\"alpha\",reader=\"" + READER.replace("\\", "\\\\").replace("\"", "\\\"") + "\"} ";
         final String text = awaitLines(uri, "belay_node_up{node=\"beta\"} 1", "belay_acks_total{node=\"alpha\"} 10",

@@ -176,6 +176,7 @@ class NodeStatusTest
     {
         final NodeMarkFile own = (NodeMarkFile)closeables.get(0);
         show(new NodeCounters(connect(), ALPHA, "alpha", INSTANCE), NodeField.STARTED, 1);
+        show("BTC-USD", MarketField.STATE, 2);
         own.touch(own.startMs() + 1);
         assertEquals(0, CommandRun.of("status", directory.toString()).code());
 

@@ -64,7 +64,7 @@ class ReleasedMarketsTest
         expectAppend(release, 0, "DURABLE txid=1");
 
         expect(0, "DONE", market("close"));
-        expectAppend(release, 1, "BAD_REQUEST");
+        expectAppend(release, 5, "BAD_REQUEST");
     }
 
     private CommandRun market(final String command)

@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import io.belay.fanout.internal.NamedReader;
 import io.belay.journal.EntryHandler;
 import io.belay.journal.EpochAllocator;
 import io.belay.journal.JournalFiles;
@@ -133,6 +134,12 @@ public final class LiveLogWriter implements EntryHandler
     public static Path file(final Path driverDirectory, final int nodeId)
     {
         return driverDirectory.resolve(LiveLog.fileName(nodeId));
+    }
+
+    /** Returns the named readers of a media driver, running or stopped. */
+    public static List<NamedReader> namedReaders(final Path driverDirectory) throws IOException
+    {
+        return NamedReaders.in(driverDirectory);
     }
 
     /**

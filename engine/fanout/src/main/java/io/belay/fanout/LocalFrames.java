@@ -177,7 +177,7 @@ final class LocalFrames implements FrameSource
         CloseHelper.close(row);
         row = ReaderStatusWriter.create(
             nodes.driverDirectory(), context.name, context.owner, live.nodeId(), frames.marketCount(),
-            selected.isEmpty() ? NamedReader.encodeSelection(context.permittedMarkets, context.excludedMarkets) : LiveLog.EMPTY);
+            selected.isEmpty() ? NamedReaders.encodeSelection(context.permittedMarkets, context.excludedMarkets) : LiveLog.EMPTY);
         row.reconnects(reconnectCount);
         row.needsControlEntries(context.isWholeEntries);
         isAheadPublished = false;

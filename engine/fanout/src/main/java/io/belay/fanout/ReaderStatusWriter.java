@@ -1,7 +1,12 @@
 package io.belay.fanout;
 
-import static java.lang.System.Logger.Level.WARNING;
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import io.belay.support.internal.log.Loggers;
+import io.belay.support.lock.LivenessLocks;
+import io.belay.transport.SharedFile;
+import io.belay.wire.MarketId;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
@@ -19,13 +24,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-import io.belay.support.internal.log.Loggers;
-import io.belay.support.lock.LivenessLocks;
-import io.belay.transport.SharedFile;
-import io.belay.wire.MarketId;
-import org.agrona.CloseHelper;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.UnsafeBuffer;
+import static java.lang.System.Logger.Level.WARNING;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Publishes a reader's status to other processes through a memory-mapped {@link ReaderStatusFile}. A named reader's file remains
@@ -90,7 +90,7 @@ final class ReaderStatusWriter implements AutoCloseable
         return create(directory, name, owner, nodeId, marketCount, LiveLog.EMPTY);
     }
 
-    /** @param selection the result of {@link NamedReader#encodeSelection} for a reader of all markets; otherwise empty. */
+    /** @param selection the result of {@link NamedReaders#encodeSelection} for a reader of all markets; otherwise empty. */
     static ReaderStatusWriter create(
         final Path directory,
         final String name,
@@ -242,7 +242,7 @@ final class ReaderStatusWriter implements AutoCloseable
                 .filter((reader) -> !name.isEmpty() && name.equals(reader.name()) && !reader.isAlive()).toList();
             if (!dead.isEmpty())
             {
-                final byte[] selection = NamedReader.selectionOf(directory.resolve(ReaderStatusFile.nameOf(name)));
+                final byte[] selection = NamedReaders.selectionOf(directory.resolve(ReaderStatusFile.nameOf(name)));
                 publishAtOtherServer(
                     create(directory, name, owner, (int)dead.get(0).nodeId(), positions.size(), selection), positions);
             }

@@ -249,7 +249,7 @@ class ChangingMarketsTest
         alpha.create("I").create("J").append("J");
         expect(local, "J1");
         local.close();
-        assertEquals(Map.of(MarketId.of("I"), 0L, MarketId.of("J"), 1L), NamedReader.in(alpha.path).get(0).txids());
+        assertEquals(Map.of(MarketId.of("I"), 0L, MarketId.of("J"), 1L), LiveLogWriter.namedReaders(alpha.path).get(0).txids());
         assertEquals(0, remote.reconnectCount());
     }
 

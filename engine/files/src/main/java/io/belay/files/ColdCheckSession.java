@@ -1,13 +1,13 @@
 package io.belay.files;
 
 import io.belay.files.cold.CheckResult;
-import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.ForeignStoreException;
 import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.ObjectCheck;
 import io.belay.files.cold.RecoveryPoint;
 import io.belay.files.cold.UploadProgress;
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;

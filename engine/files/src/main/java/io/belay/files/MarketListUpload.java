@@ -1,9 +1,9 @@
 package io.belay.files;
 
-import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.Rehearsal;
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.MarketHistory;

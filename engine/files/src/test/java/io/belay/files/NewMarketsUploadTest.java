@@ -2,9 +2,9 @@ package io.belay.files;
 
 import io.belay.fanout.LiveLogWriter;
 import io.belay.files.cold.ColdConfig;
-import io.belay.files.cold.ColdMarketList;
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.store.DirectoryObjectStore;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalConfig;

@@ -1,7 +1,6 @@
 package io.belay.node;
 
 import io.belay.node.NodeConfig.NodeAddress;
-import io.belay.node.config.MarketKeys;
 import io.belay.replication.MarketDefinition;
 
 import java.util.ArrayList;

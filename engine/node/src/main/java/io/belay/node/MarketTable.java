@@ -1,7 +1,6 @@
 package io.belay.node;
 
 import io.belay.journal.ReadPermission;
-import io.belay.node.status.MarketTableLayout;
 import io.belay.node.status.StatusFileMapper;
 import io.belay.support.api.Internal;
 import io.belay.transport.SharedFile;
@@ -22,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-import static io.belay.node.status.MarketTableLayout.FIELDS;
-import static io.belay.node.status.MarketTableLayout.HEADER_LENGTH;
-import static io.belay.node.status.MarketTableLayout.SLOT_FIELDS;
+import static io.belay.node.MarketTableLayout.FIELDS;
+import static io.belay.node.MarketTableLayout.HEADER_LENGTH;
+import static io.belay.node.MarketTableLayout.SLOT_FIELDS;
 
 /**
  * Publishes the status of a node's markets to other processes, in a memory-mapped file in the media driver's directory.

@@ -11,6 +11,7 @@ import io.belay.journal.ChronicleJournal;
 import io.belay.journal.JournalException;
 import io.belay.journal.MarketNamesFile;
 import io.belay.journal.WriteMode;
+import io.belay.journal.internal.markets.LoadedMarketList;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.node.runtime.DriverWaitLogger;
 import io.belay.node.runtime.DuplicateNodeCheck;
@@ -21,7 +22,6 @@ import io.belay.node.runtime.NodeEventLog;
 import io.belay.node.runtime.NodeFailureHandler;
 import io.belay.node.runtime.NodeGauges;
 import io.belay.node.runtime.NodeWiring;
-import io.belay.node.runtime.StoredMarketList;
 import io.belay.node.status.AgentHeartbeats;
 import io.belay.node.status.FsyncTimes;
 import io.belay.node.status.MarketRoles;
@@ -42,6 +42,7 @@ import org.agrona.concurrent.SystemNanoClock;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -352,7 +353,7 @@ public final class Node implements AutoCloseable
         createDirectory();
         CopyOnWrite.warning(config.directory()).ifPresent((warning) -> log.log(WARNING, warning));
         final FsyncTimes fsyncTimes = new FsyncTimes();
-        final StoredMarketList markets = StoredMarketList.open(config.directory());
+        final LoadedMarketList markets = loadMarketList();
         final ChronicleJournal journal =
             ChronicleJournal.open(config.journal(), epochClock, fsyncTimes, markets.list()::isDeleted);
         closeables.push(() -> close(journal));
@@ -360,7 +361,8 @@ public final class Node implements AutoCloseable
         journalId = journal.journalId();
         markets.onJournalLocked();
         storeMarketNames(config);
-        roles = MarketRoles.of(markets.onlyConfigured(config), journal.markets());
+        roles = MarketRoles.of(config.markets().stream().filter((each) -> !markets.overridesSettings(each.marketId())).toList(),
+            journal.markets());
 
         final NodeDriver driver = closeLater(NodeDriver.of(config, log));
         aeronDirectory = driver.directory();
@@ -409,6 +411,18 @@ public final class Node implements AutoCloseable
         if (isStartLogged)
         {
             eventLog.onStop();
+        }
+    }
+
+    private LoadedMarketList loadMarketList()
+    {
+        try
+        {
+            return LoadedMarketList.open(config.directory());
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw new NodeRefusedException(NodeFailure.Kind.NOT_USABLE, ex.getMessage(), ex);
         }
     }
 

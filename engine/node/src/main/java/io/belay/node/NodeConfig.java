@@ -18,12 +18,10 @@ import io.belay.journal.internal.JournalPool;
 import io.belay.node.config.ClusterStatusMode;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.FilesKeys;
-import io.belay.node.config.InterfaceMtu;
 import io.belay.node.config.KvKeys;
 import io.belay.node.config.LinkSettings;
-import io.belay.node.config.MarketKeys;
-import io.belay.node.config.MarketSettings;
 import io.belay.node.config.RedisKeys;
+import io.belay.node.internal.InterfaceMtu;
 import io.belay.node.internal.LogSettings;
 import io.belay.node.internal.MachineService;
 import io.belay.node.operators.OperatorGroup;
@@ -50,8 +48,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import static io.belay.node.config.MarketKeys.key;
-import static io.belay.node.config.MarketKeys.ownKey;
+import static io.belay.node.MarketKeys.key;
+import static io.belay.node.MarketKeys.ownKey;
 
 /**
  * The configuration of a node. Use {@link #from} to obtain an instance: it validates the settings, which the constructor does

@@ -3,8 +3,6 @@ package io.belay.node;
 import io.belay.client.Change;
 import io.belay.client.ReloadReport;
 import io.belay.journal.internal.markets.MarketListFile;
-import io.belay.node.config.ConfigReloads;
-import io.belay.node.config.ReloadPlan;
 import io.belay.support.api.PublicApi;
 
 import java.io.IOException;

@@ -1,5 +1,16 @@
 package io.belay.node;
 
+import io.belay.driver.AeronKeys;
+import io.belay.driver.DriverSetting;
+import io.belay.driver.LinkConfig;
+import io.belay.driver.PropertyFile;
+import io.belay.node.config.Durations;
+import io.belay.node.config.RedisKeys;
+import io.belay.node.config.UnknownKeys;
+import io.belay.support.api.PublicApi;
+import io.belay.support.text.InputText;
+import org.agrona.SystemUtil;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,25 +22,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-
-import io.belay.driver.AeronKeys;
-import io.belay.driver.DriverSetting;
-import io.belay.driver.LinkConfig;
-import io.belay.driver.PropertyFile;
-import io.belay.node.config.Durations;
-import io.belay.node.config.MarketKeys;
-import io.belay.node.config.MarketSettings;
-import io.belay.node.config.RedisKeys;
-import io.belay.node.config.UnknownKeys;
-import io.belay.support.api.PublicApi;
-import io.belay.support.text.InputText;
-import org.agrona.SystemUtil;
 
 /**
  * The raw {@code belay.*} and {@code aeron.*} settings of a process, each with the source of its value. In increasing order of
@@ -214,7 +213,8 @@ public final class Settings
     {
         properties.stringPropertyNames().stream()
             .filter((key) -> hasRelevantPrefix(key) && TEST_PREFIXES.stream().noneMatch(key::startsWith))
-            .forEach((key) -> add(key, properties.getProperty(key), origin));
+            .forEach((key) -> Optional.ofNullable(properties.getProperty(key)) // Another thread may have removed it.
+                .ifPresent((value) -> add(key, value, origin)));
     }
 
     private static boolean hasRelevantPrefix(final String key)

@@ -1,6 +1,5 @@
 package io.belay.node;
 
-import io.belay.node.config.MarketSettings;
 import io.belay.replication.MarketDefinition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,7 +4,6 @@ import io.belay.client.Change;
 import io.belay.client.ReloadReport;
 import io.belay.journal.internal.markets.MarketListFile;
 import io.belay.journal.internal.markets.MarketRecord;
-import io.belay.node.config.ConfigReloads;
 import io.belay.node.config.RedisKeys;
 import io.belay.replication.MarketDefinition;
 import io.belay.wire.MarketId;

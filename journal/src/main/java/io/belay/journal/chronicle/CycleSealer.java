@@ -12,10 +12,10 @@ import io.belay.journal.cycle.CycleCatalog;
 import io.belay.journal.cycle.CycleName;
 import io.belay.journal.cycle.MissingEntry;
 import io.belay.journal.cycle.SealedMarkets;
-import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.disk.Disk;
+import io.belay.journal.internal.summary.Summaries;
 import org.agrona.concurrent.EpochClock;
 
 import java.io.IOException;

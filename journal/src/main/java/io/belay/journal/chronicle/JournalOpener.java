@@ -133,6 +133,14 @@ public final class JournalOpener
         }
     }
 
+    /** Opens a journal that has no deleted markets. */
+    public static <T> T open(
+        final JournalConfig config, final MachineClock clock, final JournalListener listener, final Disk disk,
+        final LongUnaryOperator newId, final Function<JournalOpener, T> factory)
+    {
+        return open(config, clock, listener, disk, newId, (marketId) -> false, factory);
+    }
+
     private void notifyListener(final JournalListener listener)
     {
         if (scan.isDeduplicationIncomplete())

@@ -16,7 +16,7 @@ import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.MissingEntry;
 import io.belay.journal.cycle.RetentionMarker;
 import io.belay.journal.cycle.SealedMarkets;
-import io.belay.journal.cycle.Summaries;
+import io.belay.journal.internal.summary.Summaries;
 import io.belay.wire.Entry;
 
 import java.io.IOException;

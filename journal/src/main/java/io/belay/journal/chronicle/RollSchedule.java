@@ -2,7 +2,7 @@ package io.belay.journal.chronicle;
 
 import io.belay.journal.Cycle;
 import io.belay.journal.CycleSummary;
-import io.belay.journal.cycle.Summaries;
+import io.belay.journal.internal.summary.Summaries;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.List;

@@ -5,9 +5,9 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.MarketNamesFile;
 import io.belay.journal.Sha256;
 import io.belay.journal.cycle.CycleName;
-import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.internal.CycleReplacement;
 import io.belay.journal.internal.markets.DeletedMarkets;
+import io.belay.journal.internal.summary.Summaries;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

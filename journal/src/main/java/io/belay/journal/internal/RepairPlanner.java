@@ -5,7 +5,7 @@ import io.belay.journal.CycleSummary;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.Markets;
-import io.belay.journal.cycle.Summaries;
+import io.belay.journal.internal.summary.Summaries;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
 import io.belay.wire.MarketNames;

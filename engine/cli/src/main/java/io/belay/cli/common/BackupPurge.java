@@ -1,7 +1,7 @@
 package io.belay.cli.common;
 
 import io.belay.files.ColdTier;
-import io.belay.files.cold.ColdMarketList;
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 import io.belay.journal.internal.markets.MarketList;

@@ -1,8 +1,8 @@
 package io.belay.cli.common;
 
 import io.belay.node.ConfigException;
+import io.belay.node.ConfigReloads;
 import io.belay.node.Settings;
-import io.belay.node.config.ConfigReloads;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

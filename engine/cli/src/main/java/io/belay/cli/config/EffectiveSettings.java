@@ -4,7 +4,7 @@ import io.belay.driver.DriverConfig;
 import io.belay.driver.DriverSetting;
 import io.belay.driver.LinkConfig;
 import io.belay.node.CoordinatorConfig;
-import io.belay.node.config.MarketSettings;
+import io.belay.node.MarketSettings;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.replication.MarketDefinition;
 

@@ -2,8 +2,8 @@ package io.belay.cli.files;
 
 import io.belay.files.cold.Rebuild;
 import io.belay.journal.Journal;
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
-import io.belay.node.config.MarketSettings;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.ForcedEpoch;
 import io.belay.wire.Epoch;

@@ -2,7 +2,7 @@ package io.belay.cli.machine;
 
 import io.belay.node.ConfigException;
 import io.belay.node.CoordinatorConfig;
-import io.belay.node.config.MarketSettings;
+import io.belay.node.MarketSettings;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.belay.cli.common;
 
-import io.belay.files.cold.ColdMarketList;
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.Content;
 import io.belay.files.store.DirectoryObjectStore;

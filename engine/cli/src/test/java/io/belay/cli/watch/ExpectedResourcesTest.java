@@ -2,8 +2,8 @@ package io.belay.cli.watch;
 
 import io.belay.journal.internal.markets.MarketListFile;
 import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.ConfigReloads;
 import io.belay.node.Settings;
-import io.belay.node.config.ConfigReloads;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Assertions;

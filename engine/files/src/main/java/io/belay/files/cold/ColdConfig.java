@@ -1,5 +1,7 @@
 package io.belay.files.cold;
 
+import io.belay.files.internal.retention.MarketRetention;
+
 import java.util.Set;
 import java.util.function.Function;
 
@@ -19,15 +21,10 @@ import java.util.function.Function;
  */
 public record ColdConfig(
     int segmentPositions, long segmentBytes, long intervalNs, int snapshotsKept, long keepMs, Set<String> plainStreams,
-    Function<String, Retention> retentions)
+    Function<String, MarketRetention> retentions)
 {
     /** The maximum number of entries in a segment, fixed by the storage format. */
     public static final int SEGMENT_POSITIONS = 65_536;
-
-    /** What the cold tier keeps of one market. */
-    public record Retention(int snapshotsKept, long keepMs, boolean isPlainStream)
-    {
-    }
 
     /** Creates a configuration with the same retention for all markets. */
     public ColdConfig(final int segmentPositions, final long segmentBytes, final long intervalNs, final int snapshotsKept,
@@ -48,7 +45,7 @@ public record ColdConfig(
         return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, markets, retentions);
     }
 
-    public ColdConfig withRetentions(final Function<String, Retention> byMarket)
+    public ColdConfig withRetentions(final Function<String, MarketRetention> byMarket)
     {
         return new ColdConfig(segmentPositions, segmentBytes, intervalNs, snapshotsKept, keepMs, plainStreams, byMarket);
     }
@@ -56,8 +53,8 @@ public record ColdConfig(
     /** Returns the configuration for one market's writer. Results are equal if the market's settings are. */
     public ColdConfig forMarket(final String market)
     {
-        final Retention own = null == retentions ?
-            new Retention(snapshotsKept, keepMs, plainStreams.contains(market)) : retentions.apply(market);
+        final MarketRetention own = null == retentions ?
+            new MarketRetention(snapshotsKept, keepMs, plainStreams.contains(market)) : retentions.apply(market);
 
         return new ColdConfig(segmentPositions, segmentBytes, intervalNs, own.snapshotsKept(), own.keepMs(),
             own.isPlainStream() ? Set.of(market) : Set.of());

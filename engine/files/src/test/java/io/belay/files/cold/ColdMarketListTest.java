@@ -1,5 +1,6 @@
 package io.belay.files.cold;
 
+import io.belay.files.internal.markets.ColdMarketList;
 import io.belay.files.segment.ObjectName;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.wire.MarketId;

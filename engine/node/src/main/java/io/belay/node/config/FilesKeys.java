@@ -1,7 +1,9 @@
 package io.belay.node.config;
 
 import io.belay.files.cold.ColdConfig;
+import io.belay.files.internal.retention.MarketRetention;
 import io.belay.files.pull.DownloadConfig;
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 
 import java.util.Map;
@@ -80,15 +82,15 @@ public final class FilesKeys
         final Predicate<String> streams = MarketSettings.plainStreams(settings);
 
         return common.withPlainStreams(StreamKeys.plainStreams(settings, market))
-            .withRetentions((each) -> new ColdConfig.Retention(counts.apply(each), periods.apply(each), streams.test(each)));
+            .withRetentions((each) -> new MarketRetention(counts.apply(each), periods.apply(each), streams.test(each)));
     }
 
-    static int snapshotsKept(final Settings settings, final String key)
+    public static int snapshotsKept(final Settings settings, final String key)
     {
         return settings.count(key, "2", 0, Integer.MAX_VALUE);
     }
 
-    static long keepMs(final Settings settings, final String key)
+    public static long keepMs(final Settings settings, final String key)
     {
         return TimeUnit.NANOSECONDS.toMillis(settings.durationNs(key, "0ns", 0, Long.MAX_VALUE));
     }

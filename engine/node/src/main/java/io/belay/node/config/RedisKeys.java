@@ -1,6 +1,7 @@
 package io.belay.node.config;
 
 import io.belay.kv.wire.StoreStreams;
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 import io.belay.wire.MarketId;
 
@@ -173,7 +174,7 @@ public record RedisKeys(
         return markets;
     }
 
-    boolean isWritable(final String scope)
+    public boolean isWritable(final String scope)
     {
         return writeMarkets.stream().anyMatch((pattern) -> covers(pattern, scope));
     }

@@ -1,5 +1,6 @@
 package io.belay.node.config;
 
+import io.belay.node.MarketSettings;
 import io.belay.node.Settings;
 import io.belay.wire.MarketId;
 

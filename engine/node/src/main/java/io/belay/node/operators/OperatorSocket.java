@@ -2,6 +2,7 @@ package io.belay.node.operators;
 
 import io.belay.client.internal.OperatorRequest;
 import io.belay.client.internal.OperatorResponse;
+import io.belay.node.internal.requests.OperatorRequests;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
 import io.belay.wake.SharedAccess;

@@ -5,12 +5,12 @@ import io.belay.driver.DriverConfig;
 import io.belay.journal.JournalConfig;
 import io.belay.node.ConfigException;
 import io.belay.node.CoordinatorConfig;
+import io.belay.node.MarketSettings;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.Durations;
 import io.belay.node.config.Endpoint;
 import io.belay.node.config.LinkSettings;
-import io.belay.node.config.MarketSettings;
 import io.belay.node.status.LinkStatus;
 import io.belay.replication.MarketDefinition;
 

@@ -1,9 +1,9 @@
 package io.belay.node.runtime;
 
 import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.MarketSettings;
 import io.belay.node.NodeConfig;
-import io.belay.node.config.MarketSettings;
-import io.belay.node.operators.MarketAdmin;
+import io.belay.node.internal.requests.MarketAdmin;
 import io.belay.replication.internal.machine.SharedMachines;
 import io.belay.replication.internal.markets.MarketCommands;
 import io.belay.replication.internal.markets.MarketResult;

@@ -1,5 +1,7 @@
 package io.belay.node.runtime;
 
+import io.belay.client.Change;
+import io.belay.client.ReloadReport;
 import io.belay.clock.HybridLogicalClock;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.server.CoordinatorLog;
@@ -12,6 +14,7 @@ import io.belay.journal.HousekeepingIdleStrategy;
 import io.belay.journal.internal.JournalPool;
 import io.belay.journal.internal.access.BackgroundSync;
 import io.belay.journal.internal.access.JournalParts;
+import io.belay.journal.internal.markets.LoadedMarketList;
 import io.belay.node.ConfigException;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeConfig;
@@ -19,14 +22,15 @@ import io.belay.node.NodeScheduling;
 import io.belay.node.internal.MachineReport;
 import io.belay.node.internal.ServiceProbe;
 import io.belay.node.internal.TaskFile;
+import io.belay.node.internal.requests.MarketAdmin;
+import io.belay.node.internal.requests.OperatorRequests;
 import io.belay.node.operators.CommandRegistry;
-import io.belay.node.operators.MarketAdmin;
-import io.belay.node.operators.OperatorRequests;
 import io.belay.node.operators.OperatorSocket;
 import io.belay.node.status.AgentHeartbeats;
 import io.belay.node.status.ColdTierFile;
 import io.belay.node.status.ColdTierFileCache;
 import io.belay.node.status.FsyncTimes;
+import io.belay.node.status.MarketRoles;
 import io.belay.node.status.NodeErrors;
 import io.belay.node.status.NodeMarkFile;
 import io.belay.node.status.NodeTotals;
@@ -136,9 +140,21 @@ public final class NodeWiring implements AutoCloseable
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
 
+    /** @deprecated The markets come from the configuration and the market list, so the roles are ignored. */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public NodeWiring(
+        final NodeConfig config, final List<MarketRoles> roles, final long instance, final AeronStreams aeronStreams,
+        final LinkDriver links, final ChronicleJournal journal, final FsyncTimes fsyncTimes, final NodeErrors errors,
+        final NodeFailureHandler failures)
+    {
+        this(config, LoadedMarketList.open(config.directory()), instance, aeronStreams, links, journal, fsyncTimes, errors,
+            failures);
+    }
+
     public NodeWiring(
         final NodeConfig config,
-        final StoredMarketList stored,
+        final LoadedMarketList loaded,
         final long instance,
         final AeronStreams aeronStreams,
         final LinkDriver links,
@@ -147,10 +163,10 @@ public final class NodeWiring implements AutoCloseable
         final NodeErrors errors,
         final NodeFailureHandler failures)
     {
+        stored = new StoredMarketList(loaded.file(), loaded.list(), loaded.lastDeletedIds());
         config.checkDefaultStreams(stored.names(config).values());
         this.config = config;
         this.instance = instance;
-        this.stored = stored;
         this.aeronStreams = aeronStreams;
         this.links = links;
         this.journal = journal;
@@ -214,6 +230,15 @@ public final class NodeWiring implements AutoCloseable
             config.replicaTimeoutNs(),
             config.diskTimeoutNs(),
             config.retryIntervalNs());
+    }
+
+    /** Runs a node that refuses to reload its configuration. */
+    public void run(
+        final NodeGauges gauges, final AgentHeartbeats heartbeats, final LinkMonitor link, final NodeMarkFile mark,
+        final NodeEventLog eventLog)
+    {
+        run(gauges, heartbeats, link, mark, eventLog,
+            (isDryRun) -> new ReloadReport(Change.Ending.REFUSED, "this node cannot reload", List.of(), List.of(), List.of()));
     }
 
     /** Opens the streams and starts the threads. Once all agents are listening, makes the node discoverable by clients. */

@@ -1,6 +1,7 @@
 package io.belay.node.runtime;
 
-import io.belay.fanout.NamedReader;
+import io.belay.fanout.LiveLogWriter;
+import io.belay.fanout.internal.NamedReader;
 import io.belay.files.FilesConfig;
 import io.belay.wire.MarketId;
 
@@ -34,7 +35,7 @@ final class ReaderNeeds
     {
         try
         {
-            return NamedReader.in(driverDirectory).stream()
+            return LiveLogWriter.namedReaders(driverDirectory).stream()
                 .filter((reader) -> !FilesConfig.readerName(nodeName).equals(reader.name()))
                 .map((reader) -> reasonOf(reader, lastTxids)).filter(Objects::nonNull).findFirst().orElse(null);
         }

@@ -1,7 +1,8 @@
 package io.belay.node.runtime;
 
-import io.belay.fanout.NamedReader;
+import io.belay.fanout.LiveLogWriter;
 import io.belay.fanout.ObservedReader;
+import io.belay.fanout.internal.NamedReader;
 import io.belay.files.FilesConfig;
 import io.belay.journal.ChronicleJournal;
 import io.belay.journal.Cycle;
@@ -128,7 +129,7 @@ final class ReaderRetentionAgent implements Agent
                 }
             }
 
-            for (final NamedReader reader : NamedReader.in(driverDirectory))
+            for (final NamedReader reader : LiveLogWriter.namedReaders(driverDirectory))
             {
                 if (nodeId == reader.nodeId() && null != reader.permitted() && !reader.permitted().isLimited())
                 {

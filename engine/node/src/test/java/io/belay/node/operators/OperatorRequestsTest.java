@@ -3,6 +3,8 @@ package io.belay.node.operators;
 import io.belay.client.internal.OperatorRequest;
 import io.belay.client.internal.OperatorResponse;
 import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.internal.requests.MarketAdmin;
+import io.belay.node.internal.requests.OperatorRequests;
 import io.belay.replication.internal.markets.MarketResult;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;

@@ -5,8 +5,8 @@ import io.belay.journal.CycleDefect;
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.internal.summary.Summaries;
 import org.agrona.collections.LongHashSet;
 
 import java.io.IOException;

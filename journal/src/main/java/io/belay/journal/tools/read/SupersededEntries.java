@@ -3,8 +3,8 @@ package io.belay.journal.tools.read;
 import io.belay.journal.CycleFile;
 import io.belay.journal.CycleSummary;
 import io.belay.journal.JournalFiles;
-import io.belay.journal.cycle.Summaries;
 import io.belay.journal.cycle.SummaryFile;
+import io.belay.journal.internal.summary.Summaries;
 import io.belay.journal.tools.ReplayFrame;
 import org.agrona.collections.Long2ObjectHashMap;
 

@@ -1,12 +1,11 @@
-package io.belay.node.config;
+package io.belay.node;
 
 import io.belay.client.Change;
 import io.belay.client.ReloadReport;
 import io.belay.driver.DriverSetting;
 import io.belay.journal.internal.markets.MarketList;
-import io.belay.node.ConfigException;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
+import io.belay.node.config.RedisKeys;
 import io.belay.replication.MarketDefinition;
 import io.belay.wire.MarketId;
 
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
  * its value, because a file that is cut off between two lines looks the same. Only the values of reloadable settings are
  * reported, and none of those is a secret.
  */
-public final class ReloadPlan
+final class ReloadPlan
 {
     private static final String MARKETS = "belay.markets";
     private static final List<String> POLICY = List.of("w", NodeConfig.W_MIN, NodeConfig.STANDBY_LOST, NodeConfig.DEGRADE_AFTER,
@@ -67,7 +66,7 @@ public final class ReloadPlan
      * @param nodeNamesById all nodes that are or were configured.
      * @throws ConfigException if the reload must be refused.
      */
-    public ReloadPlan(
+    ReloadPlan(
         final Settings current,
         final NodeConfig running,
         final Supplier<Settings> source,
@@ -330,17 +329,17 @@ public final class ReloadPlan
     }
 
     /** Returns the settings that are in effect after the reload. */
-    public Settings settings()
+    Settings settings()
     {
         return settings;
     }
 
-    public NodeConfig config()
+    NodeConfig config()
     {
         return config;
     }
 
-    public ReloadReport report()
+    ReloadReport report()
     {
         return new ReloadReport(Change.Ending.DONE, "", List.copyOf(applied), List.copyOf(needsRestart), List.copyOf(warnings));
     }

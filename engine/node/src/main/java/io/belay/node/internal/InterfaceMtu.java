@@ -1,4 +1,4 @@
-package io.belay.node.config;
+package io.belay.node.internal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

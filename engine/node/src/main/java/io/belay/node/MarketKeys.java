@@ -1,8 +1,6 @@
-package io.belay.node.config;
+package io.belay.node;
 
-import io.belay.node.ConfigException;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
 import io.belay.replication.MarketDefinition;
 import io.belay.wire.MarketId;
 
@@ -22,9 +20,9 @@ import java.util.stream.Stream;
  * Finds the {@code belay.market.SCOPE.*} keys that apply to a market. A scope is a market's name, or a prefix that ends with
  * {@code *}. Passed in place of a name, a prefix stands for those of its markets that have no narrower scope.
  */
-public final class MarketKeys
+final class MarketKeys
 {
-    public static final String MARKETS = "belay.markets";
+    static final String MARKETS = "belay.markets";
     /** The scope of the settings for all markets. */
     static final String ALL = "*";
     static final String SNAPSHOTS = "snapshots";
@@ -44,7 +42,7 @@ public final class MarketKeys
     }
 
     /** Creates settings that define only the given markets. This class has the factories so that they are not API. */
-    public static MarketSettings settingsOf(final List<MarketDefinition> markets)
+    static MarketSettings settingsOf(final List<MarketDefinition> markets)
     {
         return new MarketSettings(markets);
     }
@@ -56,7 +54,7 @@ public final class MarketKeys
      * @param warn   gets the key and the text of each warning.
      * @param copy   copies the settings.
      */
-    public static MarketSettings settingsOf(
+    static MarketSettings settingsOf(
         final Settings settings,
         final List<MarketDefinition> markets,
         final BiFunction<Settings, String, MarketDefinition> reader,
@@ -66,23 +64,23 @@ public final class MarketKeys
         return new MarketSettings(settings, markets, reader, warn, copy);
     }
 
-    public static boolean isInheritedStream(final MarketSettings settings, final String market)
+    static boolean isInheritedStream(final MarketSettings settings, final String market)
     {
         return settings.isInheritedStream(market);
     }
 
-    public static String streamKeyOf(final MarketSettings settings, final String market)
+    static String streamKeyOf(final MarketSettings settings, final String market)
     {
         return settings.streamKeyOf(market);
     }
 
-    public static String ownKey(final String scope, final String suffix)
+    static String ownKey(final String scope, final String suffix)
     {
         return PREFIX + scope + "." + suffix;
     }
 
     /** Returns the key of the narrowest scope that sets a suffix for a market, or else the key for all markets. */
-    public static String key(final Settings settings, final String market, final String suffix)
+    static String key(final Settings settings, final String market, final String suffix)
     {
         final String common = (COLD_KEYS.contains(suffix) ? FilesKeys.PREFIX : PREFIX) + suffix;
         settings.has(common);
@@ -92,7 +90,7 @@ public final class MarketKeys
     }
 
     /** Returns whether a market takes one setting from a narrower scope than another. */
-    public static boolean isNarrower(final Settings settings, final String market, final String suffix, final String otherSuffix)
+    static boolean isNarrower(final Settings settings, final String market, final String suffix, final String otherSuffix)
     {
         final String scope = scopeOf(settings, market, suffix);
         final String other = scopeOf(settings, market, otherSuffix);
@@ -216,7 +214,7 @@ public final class MarketKeys
     }
 
     /** Splits a list, which may have a trailing comma, as is common with one name per line. */
-    public static List<String> names(final Settings settings, final String key)
+    static List<String> names(final Settings settings, final String key)
     {
         return !settings.has(key) ? List.of() :
             Stream.of(settings.text(key, null).replaceFirst(",$", "").split(",", -1)).map(String::strip).toList();

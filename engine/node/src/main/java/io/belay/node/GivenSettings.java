@@ -1,7 +1,7 @@
-package io.belay.node.config;
+package io.belay.node;
 
 import io.belay.driver.DriverSetting;
-import io.belay.node.Settings;
+import io.belay.node.config.UnknownKeys;
 
 import java.util.Map;
 import java.util.Properties;

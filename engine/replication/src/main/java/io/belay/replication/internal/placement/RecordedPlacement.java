@@ -1,7 +1,7 @@
-package io.belay.replication;
+package io.belay.replication.internal.placement;
 
 import io.belay.journal.internal.markets.MarketRecord;
-import io.belay.support.api.Internal;
+import io.belay.replication.MarketDefinition;
 
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -12,7 +12,6 @@ import java.util.stream.Stream;
  * Gives a created market the placement in its record. If it followed the settings, a change of the defaults would make a second
  * pair of nodes begin the market again at txid 1.
  */
-@Internal
 public final class RecordedPlacement
 {
     private RecordedPlacement()

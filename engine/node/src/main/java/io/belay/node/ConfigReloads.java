@@ -1,8 +1,8 @@
-package io.belay.node.config;
+package io.belay.node;
 
 import io.belay.driver.DriverSetting;
 import io.belay.fanout.NodeDirectories;
-import io.belay.node.Settings;
+import io.belay.support.api.PublicApi;
 import io.belay.support.file.DurableFiles;
 import io.belay.transport.DriverNodes;
 
@@ -31,8 +31,10 @@ import java.util.stream.Stream;
  * A service follows only a node with which it shares a configuration file, and keeps the values that it has from other sources.
  * Not thread-safe.
  */
+@PublicApi
 public final class ConfigReloads
 {
+    /** The file in a node's directory that has the reloaded settings. */
     public static final String FILE = "reloaded-settings";
 
     private static final String SOURCES = "sources";
@@ -45,7 +47,12 @@ public final class ConfigReloads
     private final Map<Path, String> versions = new HashMap<>();
     private List<Path> directories;
 
-    /** Follows the reloads from now on, given the settings that the service has just loaded. */
+    /**
+     * Follows the reloads from now on, given the settings that the service has just loaded.
+     *
+     * @param nodeDirectory the directory of the node.
+     * @param initial       the settings of the service.
+     */
     public ConfigReloads(final Path nodeDirectory, final Settings initial)
     {
         this(() -> List.of(nodeDirectory), initial);
@@ -69,7 +76,12 @@ public final class ConfigReloads
         }
     }
 
-    /** Follows the node in {@code belay.dir} or, if that is not set, the nodes of the media driver in {@code aeron.dir}. */
+    /**
+     * Follows the node in {@code belay.dir} or, if that is not set, the nodes of the media driver in {@code aeron.dir}.
+     *
+     * @param initial the settings that the service has just loaded.
+     * @return an object to poll.
+     */
     public static ConfigReloads of(final Settings initial)
     {
         final String driver = initial.aeron().get("aeron.dir");
@@ -155,7 +167,13 @@ public final class ConfigReloads
         }
     }
 
-    /** Publishes the settings that a node has applied. None of the published keys holds a secret. */
+    /**
+     * Publishes the settings that a node has applied. None of the published keys holds a secret.
+     *
+     * @param nodeDirectory the directory of the node.
+     * @param applied       its settings.
+     * @throws IOException if the file cannot be written.
+     */
     public static void publish(final Path nodeDirectory, final Settings applied) throws IOException
     {
         final Map<String, DriverSetting> given = GivenSettings.of(applied);

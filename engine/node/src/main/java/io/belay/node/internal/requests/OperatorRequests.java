@@ -1,4 +1,4 @@
-package io.belay.node.operators;
+package io.belay.node.internal.requests;
 
 import io.belay.client.ReloadReport;
 import io.belay.client.internal.OperatorRequest;
@@ -63,7 +63,7 @@ public final class OperatorRequests implements AutoCloseable
      *
      * @param decision null for a request that is neither authorised nor logged.
      */
-    CompletableFuture<OperatorResponse> start(
+    public CompletableFuture<OperatorResponse> start(
         final OperatorRequest request, final CommandAuthoriser.Decision decision, final Executor executor)
     {
         if (null == decision)

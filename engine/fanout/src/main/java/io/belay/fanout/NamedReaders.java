@@ -1,6 +1,6 @@
 package io.belay.fanout;
 
-import io.belay.support.api.Internal;
+import io.belay.fanout.internal.NamedReader;
 import io.belay.support.internal.NamePatterns;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,21 +18,17 @@ import java.util.stream.Stream;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-/**
- * What a running or stopped named reader has read, and which other markets it will read. Unlike {@link ObservedReader}, it never
- * omits a damaged status.
- *
- * @param txids     the last delivered txid by market id; null if the status is unreadable.
- * @param permitted the markets that a reader of all markets may read; null for other readers, and for versions up to 0.3.0.
- * @param excluded  the ids of the markets that it reads at other servers.
- */
-@Internal
-public record NamedReader(String name, long nodeId, Map<Long, Long> txids, NamePatterns permitted, Set<Long> excluded)
+/** Reads the status files of named readers, and encodes their selection of markets. */
+final class NamedReaders
 {
     private static final String ALL = "all ";
 
+    private NamedReaders()
+    {
+    }
+
     /** Lists the named readers of a machine. */
-    public static List<NamedReader> in(final Path driverDirectory) throws IOException
+    static List<NamedReader> in(final Path driverDirectory) throws IOException
     {
         final List<NamedReader> readers = new ArrayList<>();
         for (final Path file : ObservedReader.files(driverDirectory))
@@ -53,12 +49,6 @@ public record NamedReader(String name, long nodeId, Map<Long, Long> txids, NameP
         return readers;
     }
 
-    /** Returns whether this is a reader of all markets that has not seen a market, which may not be {@link #permitted}. */
-    public boolean hasNotSeen(final long marketId)
-    {
-        return null != permitted && !txids.containsKey(marketId) && !excluded.contains(marketId);
-    }
-
     /** Encodes a line with the permitted patterns, and one for each excluded market. */
     static byte[] encodeSelection(final NamePatterns permitted, final Collection<String> excluded)
     {
@@ -71,7 +61,7 @@ public record NamedReader(String name, long nodeId, Map<Long, Long> txids, NameP
     {
         final NamedReader reader = read(file);
 
-        return null == reader || null == reader.permitted ? LiveLog.EMPTY : encodeSelection(reader.permitted, List.of());
+        return null == reader || null == reader.permitted() ? LiveLog.EMPTY : encodeSelection(reader.permitted(), List.of());
     }
 
     /** Returns null unless the whole file is readable and intact. */

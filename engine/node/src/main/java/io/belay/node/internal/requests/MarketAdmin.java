@@ -1,4 +1,4 @@
-package io.belay.node.operators;
+package io.belay.node.internal.requests;
 
 import io.belay.replication.internal.markets.MarketResult;
 

@@ -1,9 +1,5 @@
-package io.belay.node.status;
+package io.belay.node;
 
-import io.belay.node.MarketField;
-import io.belay.node.MarketFollower;
-import io.belay.node.MarketTable;
-import io.belay.node.NodeStatus;
 import io.belay.replication.log.OwnerState;
 import io.belay.wire.Epoch;
 import org.agrona.BitUtil;
@@ -46,12 +42,12 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <p>
  * A row whose {@link MarketField#LIST_STATE} is -1 is hidden: it has not been published yet, or has been removed.
  */
-public record MarketTableLayout(
+record MarketTableLayout(
     int room, int slots, int nameLength, Map<Integer, String> nodeNames, Map<Integer, String> nodeSites)
 {
-    public static final int HEADER_LENGTH = 64;
-    public static final int SLOT_FIELDS = 6;
-    public static final int FIELDS =
+    static final int HEADER_LENGTH = 64;
+    static final int SLOT_FIELDS = 6;
+    static final int FIELDS =
         (int)Stream.of(MarketField.values()).filter((field) -> MarketTable.DERIVED != field.code).count();
 
     private static final int VERSION = 1;
@@ -76,14 +72,14 @@ public record MarketTableLayout(
         return BitUtil.align((fields() + 1) * Long.BYTES + Integer.BYTES + nameLength, BitUtil.CACHE_LINE_LENGTH);
     }
 
-    public int length(final boolean withShadows)
+    int length(final boolean withShadows)
     {
         return BitUtil.align(HEADER_LENGTH + room * rowLength() + lengthOf(nodeNames) + lengthOf(nodeSites), Long.BYTES) +
             (withShadows ? room * (fields() + 1) * Long.BYTES : 0);
     }
 
     /** Writes a table without rows into a buffer of zeros. */
-    public void format(final UnsafeBuffer buffer, final long instance, final boolean withShadows)
+    void format(final UnsafeBuffer buffer, final long instance, final boolean withShadows)
     {
         final int namesOffset = HEADER_LENGTH + room * rowLength();
         final int sitesOffset = namesOffset + lengthOf(nodeNames);
@@ -99,18 +95,18 @@ public record MarketTableLayout(
         buffer.putIntRelease(0, VERSION);
     }
 
-    public static boolean isValid(final UnsafeBuffer table)
+    static boolean isValid(final UnsafeBuffer table)
     {
         return VERSION == table.getInt(0, LITTLE_ENDIAN) && table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) >= HEADER_LENGTH;
     }
 
-    public static boolean isOf(final UnsafeBuffer table, final long instance)
+    static boolean isOf(final UnsafeBuffer table, final long instance)
     {
         return VERSION == table.getIntVolatile(0) && instance == table.getLong(INSTANCE_OFFSET, LITTLE_ENDIAN);
     }
 
     /** Names the row after the last one, and counts it. */
-    public static void append(final UnsafeBuffer table, final int index, final long marketId, final byte[] name)
+    static void append(final UnsafeBuffer table, final int index, final long marketId, final byte[] name)
     {
         final int offset = rowOffset(table, index) + fieldsOf(table) * Long.BYTES;
         table.putLong(offset, marketId, LITTLE_ENDIAN);
@@ -119,7 +115,7 @@ public record MarketTableLayout(
         table.putIntRelease(ROWS_OFFSET, index + 1);
     }
 
-    public static void hide(final UnsafeBuffer table, final int index)
+    static void hide(final UnsafeBuffer table, final int index)
     {
         final long[] values = new long[FIELDS];
         values[MarketField.ROLE.code] = NO_ROLE;
@@ -127,7 +123,7 @@ public record MarketTableLayout(
         publish(table, index, values, FIELDS);
     }
 
-    public static void publish(final UnsafeBuffer table, final int index, final long[] values, final int count)
+    static void publish(final UnsafeBuffer table, final int index, final long[] values, final int count)
     {
         final int sequenceOffset = sequenceOffset(table, index);
         final long sequence = table.getLong(sequenceOffset);
@@ -147,14 +143,14 @@ public record MarketTableLayout(
     }
 
     /** Copies the values and the sequence of a row that is not being written. */
-    public static void move(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
+    static void move(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
     {
         copyRow(table, index, target, targetIndex);
         target.putLongRelease(sequenceOffset(target, targetIndex), table.getLong(sequenceOffset(table, index)));
     }
 
     /** Copies the values of a row to another table, and returns whether the row is visible. */
-    public static boolean copyRow(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
+    static boolean copyRow(final UnsafeBuffer table, final int index, final UnsafeBuffer target, final int targetIndex)
     {
         final int to = rowOffset(target, targetIndex);
         copyValues(table, index, Math.min(fieldsOf(table), fieldsOf(target)), target, to);
@@ -261,7 +257,7 @@ public record MarketTableLayout(
         return isChanged;
     }
 
-    public static MarketTable.Contents contents(final UnsafeBuffer buffer)
+    static MarketTable.Contents contents(final UnsafeBuffer buffer)
     {
         final List<NodeStatus.Market> markets = new ArrayList<>();
         final int rows = buffer.getIntVolatile(ROWS_OFFSET);

@@ -1,4 +1,4 @@
-package io.belay.journal.cycle;
+package io.belay.journal.internal.summary;
 
 import io.belay.journal.CycleSummary;
 import org.agrona.collections.LongHashSet;

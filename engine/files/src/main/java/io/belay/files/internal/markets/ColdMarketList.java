@@ -1,5 +1,6 @@
-package io.belay.files.cold;
+package io.belay.files.internal.markets;
 
+import io.belay.files.cold.Rehearsal;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
@@ -30,7 +31,7 @@ import java.util.stream.LongStream;
  */
 public final class ColdMarketList
 {
-    static final int OBJECTS_MAX = 64;
+    public static final int OBJECTS_MAX = 64;
 
     private static final String PREFIX = "market-list/";
     private static final Pattern FORM = Pattern.compile(PREFIX + "[0-9a-f]{64}-[0-9a-f-]{36}\\.list");

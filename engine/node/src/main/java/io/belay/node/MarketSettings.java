@@ -1,8 +1,6 @@
-package io.belay.node.config;
+package io.belay.node;
 
-import io.belay.node.ConfigException;
-import io.belay.node.NodeConfig;
-import io.belay.node.Settings;
+import io.belay.node.config.FilesKeys;
 import io.belay.replication.MarketDefinition;
 import io.belay.support.api.PublicApi;
 import io.belay.wire.MarketId;

@@ -1,4 +1,4 @@
-package io.belay.node.runtime;
+package io.belay.node.internal;
 
 import io.belay.files.cold.ColdTierStatus;
 import io.belay.files.cold.RecoveryPoint;

@@ -1,8 +1,7 @@
-package io.belay.node.config;
+package io.belay.node;
 
 import io.belay.driver.DriverSetting;
 import io.belay.driver.PropertyFile;
-import io.belay.node.ConfigException;
 import io.belay.support.text.InputText;
 
 import java.io.IOException;
