@@ -257,7 +257,7 @@ final class OwnerLocator
             lastSearchNs = timeNs;
             searchedMarkets.removeIf(endIfSettled);
         }
-        else if (timeNs - lastSearchNs >= timeoutNs)
+        else if (timeNs - lastSearchNs >= timeoutNs && sessions.home().isOpen()) // Otherwise the next round reopens them.
         {
             sessions.closeUnused(isOwner); // A node that owns none of the client's markets has no outcomes pending by this time.
         }

@@ -153,10 +153,16 @@ final class Session implements ResponseAdapter.Listener
             clock.nanoTime() - openingNs >= REMOTE_OPEN_TIMEOUT_NS;
     }
 
+    /** Returns whether a node with another name responds at this node's address. */
+    boolean isAtAnotherNode()
+    {
+        return !isGranted() && !unexpectedNodeName.isEmpty();
+    }
+
     /** Returns a message that explains why the session has not been granted. */
     String whyNotGranted()
     {
-        if (!unexpectedNodeName.isEmpty())
+        if (isAtAnotherNode())
         {
             return "the address configured for node '" + nodeName() + "' belongs to node '" + unexpectedNodeName + "'";
         }

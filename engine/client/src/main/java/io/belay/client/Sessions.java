@@ -213,10 +213,15 @@ final class Sessions implements AutoCloseable
         return nodes.available().stream().anyMatch((node) -> nodeName.equals(node.nodeName()));
     }
 
-    /** Returns whether the names of all reachable nodes meet a condition. */
+    /** Returns whether the names of all reachable nodes meet a condition. A node that was replaced does not count. */
     boolean allReachableMatch(final Predicate<String> condition)
     {
-        return nodes.available().stream().map(NodeCounter::nodeName).allMatch(condition);
+        return nodes.available().stream().map(NodeCounter::nodeName).allMatch(condition.or(this::isReplaced));
+    }
+
+    private boolean isReplaced(final String nodeName)
+    {
+        return sessions.stream().anyMatch((session) -> session.nodeName().equals(nodeName) && session.isAtAnotherNode());
     }
 
     /** Returns why no remote node has granted a session, as a suffix for an error message. */

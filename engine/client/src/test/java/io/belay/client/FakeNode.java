@@ -83,8 +83,8 @@ final class FakeNode implements MessageHandler, SourceListener
     String clientName;
     OutboundStream responses;
 
-    final String name;
     final int appendStreamId;
+    String name;
     /** The name of the node that this node reports as the owner of all markets. */
     String owner = "beta";
     long epoch = 5;
