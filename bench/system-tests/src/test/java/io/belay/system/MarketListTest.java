@@ -7,6 +7,8 @@ import io.belay.client.Operator;
 import io.belay.client.Outcome;
 import io.belay.client.RefusalCode;
 import io.belay.fixture.Cluster;
+import io.belay.journal.internal.markets.MarketListFile;
+import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.node.NodeStatus;
 import io.belay.transport.Await;
 import org.agrona.IoUtil;
@@ -17,9 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -107,6 +112,38 @@ class MarketListTest
 
         assertEquals(List.of(MarketInfo.State.OPEN),
             done(alpha.listMarkets(List.of(CALL, PUT), TIMEOUT_NS)).stream().map(MarketInfo::state).toList());
+    }
+
+    /** rabbitmq/rabbitmq-server#17531: repeating an interrupted creation succeeded, but the queue was unusable. */
+    @Test
+    void shouldNotReportAMarketAsCreatedWhoseOwnerDiedBeforeItsFirstEpoch() throws IOException
+    {
+        new MarketListFile(Files.createDirectories(cluster.directoryOf(BETA))).append(List.of(MarketRecord.created(CALL, 1, 2)));
+        cluster.start(BETA);
+
+        assertRefused("run the command at node 'alpha'", at(BETA).createMarkets(List.of(CALL), TIMEOUT_NS));
+
+        cluster.start(ALPHA);
+        awaitMarkets(ALPHA, BTC, CALL);
+        done(at(ALPHA).createMarkets(List.of(CALL), TIMEOUT_NS));
+        assertEquals(2, append(ALPHA, CALL).w());
+        Await.until("the standby knows that it has started", () -> at(BETA).createMarkets(List.of(CALL), TIMEOUT_NS).isDone());
+    }
+
+    /** nats-io/nats-server#3677, nats-io/nats.go#949: concurrent creations of one stream failed. */
+    @Test
+    void shouldCreateAMarketOnceForConcurrentCommands()
+    {
+        cluster.startNodes();
+        final List<Operator> operators = List.of(at(ALPHA), at(ALPHA), at(ALPHA));
+
+        operators.stream()
+            .map((operator) -> CompletableFuture.supplyAsync(
+                () -> operator.createMarkets(List.of(CALL), TIMEOUT_NS), (task) -> new Thread(task).start()))
+            .toList().forEach((report) -> done(report.join()));
+
+        assertEquals(1, append(ALPHA, CALL).txid());
+        awaitMarkets(BETA, BTC, CALL);
     }
 
     @Test

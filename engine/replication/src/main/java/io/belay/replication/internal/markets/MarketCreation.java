@@ -27,6 +27,12 @@ final class MarketCreation extends MarketChange
                 "it has been " + (known.isDeleted() ? "deleted" : "closed") + ", and a name is never reused; add a suffix";
         }
 
+        final ListedMarket listed = directory.market(market.marketId());
+        if (null != listed && 0 == listed.originJournalId())
+        {
+            return requireOwner(market); // Only the owner can tell whether a market that has no epoch here accepts appends.
+        }
+
         return !isNew(market) || service.self.nodeId() == market.ownerNodeId() ? null :
             "only its configured owner creates it; run the command at node '" + directory.nodeName(market.ownerNodeId()) + "'";
     }
