@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +38,7 @@ public final class EventFile
     private static final int OLD_FILES = 4;
     /** The number of bytes that {@link #newest} reads. This exceeds even a line that names thousands of markets. */
     private static final int TAIL_BYTES = 1 << 20;
+    private static final int SHORTEST_TAIL_BYTES = TAIL_BYTES >> 8;
 
     private final Path directory;
     private final long bytesMax;
@@ -121,18 +124,34 @@ public final class EventFile
     /** Appends an event unless it repeats the last one, because a supervisor may retry a failing start every second. */
     public void appendOnce(final Event event) throws IOException
     {
-        final List<Event> last = newest();
-        if (last.isEmpty() || !event.hasSameText(last.get(last.size() - 1)))
+        if (last((any) -> true).filter(event::hasSameText).isEmpty())
         {
             append(List.of(event));
         }
     }
 
+    /** Returns the last of the {@link #newest} events that meets a condition. It parses few others, so a node starts sooner. */
+    public Optional<Event> last(final Predicate<Event> condition) throws IOException
+    {
+        Optional<Event> last = Optional.empty();
+        for (int bytes = SHORTEST_TAIL_BYTES; bytes <= TAIL_BYTES && last.isEmpty(); bytes *= 4)
+        {
+            last = tail(bytes).stream().filter(condition).reduce((earlier, later) -> later);
+        }
+
+        return last;
+    }
+
     /** Returns the most recent events, oldest first. The cost does not depend on the size of the log. */
     public List<Event> newest() throws IOException
     {
+        return tail(TAIL_BYTES);
+    }
+
+    private List<Event> tail(final int bytes) throws IOException
+    {
         final List<Event> events = new ArrayList<>();
-        read(file(0), Math.max(0, file(0).toFile().length() - TAIL_BYTES), events::add);
+        read(file(0), Math.max(0, file(0).toFile().length() - bytes), events::add);
 
         return events;
     }

@@ -198,8 +198,7 @@ public final class NodeEventLog
     {
         try
         {
-            return file.newest().stream().filter((event) -> !Event.Kind.REFUSED.storedName().equals(event.kind()))
-                .reduce((earlier, later) -> later).orElse(null);
+            return file.last((event) -> !Event.Kind.REFUSED.storedName().equals(event.kind())).orElse(null);
         }
         catch (final IOException ex)
         {

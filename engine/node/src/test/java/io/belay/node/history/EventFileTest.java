@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,21 @@ class EventFileTest
         }
 
         assertEquals(List.of("port", "disk", "port"), all(0).stream().map(Event::cause).toList());
+    }
+
+    @Test
+    void shouldFindTheLastEventBehindLongLines() throws IOException
+    {
+        final EventFile file = new EventFile(directory);
+        assertEquals(Optional.empty(), file.last((any) -> true));
+        final Event stop = event(Event.Kind.STOP, "", 2);
+        final Event refusal = event(Event.Kind.REFUSED, "x".repeat(600_000), 3);
+
+        file.append(List.of(event(Event.Kind.STOP, "", 1), stop, refusal));
+
+        assertEquals(Optional.of(refusal), file.last((any) -> true));
+        assertEquals(Optional.of(stop), file.last((event) -> stop.kind().equals(event.kind())));
+        assertEquals(Optional.empty(), file.last((any) -> false));
     }
 
     @Test
