@@ -51,7 +51,10 @@ class SnapshotDeletionTest
             {
                 if (THREAD.equals(Thread.currentThread().getName()))
                 {
-                    steps.add(channel.size());
+                    synchronized (steps) // A test holds this lock to delay the deletion.
+                    {
+                        steps.add(channel.size());
+                    }
                 }
             }
 
@@ -139,6 +142,23 @@ class SnapshotDeletionTest
         replace();
 
         assertTrue(steps.isEmpty(), steps::toString);
+    }
+
+    @Test
+    void shouldFreeOneFileAfterTheOther() throws IOException, InterruptedException
+    {
+        final long otherLength;
+        synchronized (steps)
+        {
+            otherLength = Files.size(store.file(store(2, 20 * MIB)));
+            store(3, 100);
+        }
+
+        for (int i = 1; i <= 5; i++)
+        {
+            assertEquals(oldLength - (long)i * MIB, steps.poll(1, TimeUnit.MINUTES));
+        }
+        assertEquals(otherLength - MIB, steps.poll(1, TimeUnit.MINUTES));
     }
 
     @Test

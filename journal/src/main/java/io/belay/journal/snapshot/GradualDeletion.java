@@ -6,14 +6,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.journal.disk.Disk;
 import io.belay.support.thread.Daemons;
+import io.belay.support.thread.Interrupts;
 import org.agrona.ErrorHandler;
 
 /**
- * Deletes a large file at once, but frees its blocks in small steps on a thread of its own. A file system that is mounted with
+ * Deletes a large file at once, but frees its blocks in small steps on another thread. A file system that is mounted with
  * {@code discard} trims freed blocks before the next fsync returns, which would stall the journal for about a millisecond per
  * megabyte. If the process ends meanwhile, the operating system frees the rest.
  */
@@ -22,6 +27,10 @@ final class GradualDeletion
     private static final long STEP_BYTES = 1 << 20;
     private static final long PAUSE_MS = 10;
     private static final long LENGTH_MIN = 4 * STEP_BYTES;
+    private static final int WAITING_FILES_MAX = 128;
+    /** One thread for the process, because the deletion of markets may release thousands of files at once. */
+    private static final Executor SHRINKER = new ThreadPoolExecutor(0, 1, PAUSE_MS, TimeUnit.MILLISECONDS,
+        new ArrayBlockingQueue<>(WAITING_FILES_MAX), Daemons.factory("belay-snapshot-deletion"));
 
     private final Disk disk;
     private final long reserveBytes;
@@ -56,8 +65,7 @@ final class GradualDeletion
             {
                 // After a power failure, a truncated file must not have the name of a snapshot.
                 disk.fsyncDirectory(temporary.getParent());
-                final FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE);
-                Daemons.create("belay-snapshot-deletion", () -> shrink(temporary, channel)).start();
+                shrinkLater(temporary, FileChannel.open(temporary, StandardOpenOption.WRITE));
             }
         }
         finally
@@ -73,6 +81,18 @@ final class GradualDeletion
 
         return length >= LENGTH_MIN && disk.overwritesInPlace(file.getParent()) &&
             disk.usableBytes(file.getParent()) - reserveBytes >= 2 * length;
+    }
+
+    private void shrinkLater(final Path file, final FileChannel channel) throws IOException
+    {
+        try
+        {
+            SHRINKER.execute(() -> Interrupts.runUntilInterrupted(() -> shrink(file, channel)));
+        }
+        catch (final RejectedExecutionException ex)
+        {
+            channel.close(); // Too many files are waiting, so this one is freed at once.
+        }
     }
 
     private void shrink(final Path file, final FileChannel channel) throws InterruptedException
