@@ -49,6 +49,19 @@ class FenceFileTest
     }
 
     @Test
+    void shouldForgetTheFenceOfADeletedMarket()
+    {
+        final FenceFile file = open(JOURNAL_ID);
+        file.fences().put(MARKET_ID, FENCE);
+        file.doWork();
+
+        file.fences().remove(MARKET_ID);
+        file.doWork();
+
+        assertEquals(Map.of(), open(JOURNAL_ID).fences().copy());
+    }
+
+    @Test
     void shouldRefuseToStartWithADamagedFile() throws IOException
     {
         for (final String text : List.of("1 2 3\n", "1 2 3 4 5 6 x\n"))

@@ -44,6 +44,14 @@ final class ForcedEpochHandler
         }
     }
 
+    void onMarketRemoved(final long marketId)
+    {
+        if (null != durable)
+        {
+            durable.remove(marketId);
+        }
+    }
+
     void onNotice(final OwnerMarket market, final ForcedEpochNoticeDecoder notice)
     {
         final SharedMarketStates.SharedState sharedState = market.sharedState();

@@ -119,6 +119,7 @@ public final class OwnerMarkets
         layout.remove(market.hotObjects);
         machines.onMarketRemoved(market);
         sites.onMarketRemoved(market);
+        forcedEpochs.onMarketRemoved(marketId);
         node.marketCount--;
     }
 

@@ -23,6 +23,15 @@ public final class DurableFences
         changeCount.incrementAndGet();
     }
 
+    /** Drops the fence of a deleted market, if it has one. */
+    public void remove(final long marketId)
+    {
+        if (null != byMarketId.remove(marketId))
+        {
+            changeCount.incrementAndGet();
+        }
+    }
+
     /** Returns the number of changes. A later {@link #copy} includes them all. */
     public int changeCount()
     {
