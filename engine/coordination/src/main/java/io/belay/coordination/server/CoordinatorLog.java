@@ -73,7 +73,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
     private int attemptCount;
     /** Whether the last session used an ephemeral port. */
     private boolean isAnyPort;
-    private boolean repeatsConnects;
+    private volatile boolean repeatsConnects;
     private int repeatCount;
     private long connectNs;
     private boolean isIdle;
@@ -160,7 +160,7 @@ public final class CoordinatorLog implements ReplicatedLog, AutoCloseable
 
     /**
      * Makes this client repeat a connection request every 100 ms for as long as an election takes, without waiting for the
-     * earlier ones to time out. A request that arrives during an election is never answered. Call it before the first poll.
+     * earlier ones to time out. A request that arrives during an election is never answered. Thread-safe.
      * <p>
      * A surplus request that the leader has accepted leaves a session there until that times out. The periodic check of an idle
      * client therefore does not repeat.

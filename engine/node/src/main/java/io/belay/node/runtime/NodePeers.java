@@ -16,8 +16,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,8 @@ final class NodePeers implements AutoCloseable
     private final ErrorHandler errors;
     private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
     private final Map<Integer, String> formerNames = new TreeMap<>();
+    /** The nodes whose streams a failed reload may have left at another address than that in {@link #config}. */
+    private final Set<Integer> movingNodeIds = new HashSet<>();
     private NodeConfig config;
 
     NodePeers(
@@ -133,14 +137,16 @@ final class NodePeers implements AutoCloseable
         for (final NodeAddress node : next.nodes().values())
         {
             final NodeAddress old = config.nodes().get(node.name());
-            if (null == old || !old.endpoint().equals(node.endpoint()))
+            if (null == old || !old.endpoint().equals(node.endpoint()) || movingNodeIds.contains(node.id()))
             {
+                movingNodeIds.add(node.id());
                 replication.connectNode(node.id(), node.name(), node.site());
                 replication.connectRepair(repairs, node.id(), streams::repairs);
                 replication.tasks().journal().execute(() -> status.ownerLiveness.add(node.id(), node.name()));
             }
         }
         removedBy(next).forEach((node) -> replication.removeNode(node.id()));
+        movingNodeIds.clear();
         config = next;
         storeNames();
         publishClientAddresses();

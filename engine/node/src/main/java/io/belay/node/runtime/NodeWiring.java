@@ -139,6 +139,7 @@ public final class NodeWiring implements AutoCloseable
     private FollowerRetentionAgent followerRetention;
     private Agent arbiter;
     private IdleStrategy arbiterIdle;
+    private CoordinatorLog coordinatorLog;
 
     /** @deprecated The markets come from the configuration and the market list, so the roles are ignored. */
     @Deprecated
@@ -418,7 +419,12 @@ public final class NodeWiring implements AutoCloseable
             prepareRetention();
             journal.changeRetention(next.retentionBytes(), next.retentionAgeMs());
             snapshots.store.changeReserve(next.snapshots().reserveBytes());
-            replication.tasks().owner().execute(() -> clocks.addShards(next.firstShards()));
+            replication.tasks().owner().execute(() ->
+            {
+                clocks.addShards(next.firstShards());
+                clocks.guard.hasPeers(next.nodes().size() > 1);
+            });
+            prepareSwaps();
             markets.onReloaded();
             replication.tasks().snapshots().execute(() -> machines.declare(next));
         });
@@ -490,6 +496,16 @@ public final class NodeWiring implements AutoCloseable
         readerAgents.add(fenceFile);
     }
 
+    /** A swap may need a permit just after the coordinators' leader has died with its node. */
+    private void prepareSwaps()
+    {
+        if (null != coordinatorLog && Stream.concat(config.markets().stream(),
+            config.marketSettings().dynamicDefinitions().stream()).anyMatch(MarketDefinition::hasFollowers))
+        {
+            coordinatorLog.repeatConnects();
+        }
+    }
+
     private void wireArbiter(final NodeGauges gauges)
     {
         if (null != config.group())
@@ -499,11 +515,8 @@ public final class NodeWiring implements AutoCloseable
             final CoordinatorLog log = new CoordinatorLog(config.group(), links.streams().aeron().context().aeronDirectoryName(),
                 config.self().endpoint(), losses);
             closeables.push(log);
-            if (Stream.concat(config.markets().stream(), config.marketSettings().dynamicDefinitions().stream())
-                .anyMatch(MarketDefinition::hasFollowers))
-            {
-                log.repeatConnects(); // A swap may need a permit just after the leader has died with its node.
-            }
+            coordinatorLog = log;
+            prepareSwaps();
 
             coordinatorArbiter =
                 new CoordinatorArbiter(config.self().id(), log, nanoClock, marketWiring::nameOf, snapshots.store::list);

@@ -28,10 +28,10 @@ public final class ClockGuard implements EpochClock
 
     private final EpochClock wallClock;
     private final NanoClock nanoClock;
-    private final boolean hasPeers;
     /** The wall clock of each other node, minus this node's monotonic clock. */
     private final Long2LongHashMap peerOffsetsMs = new Long2LongHashMap(Long.MIN_VALUE);
     private final Long2LongHashMap reportedNsByPeer = new Long2LongHashMap(Long.MIN_VALUE);
+    private boolean hasPeers;
     private long lastReportNs;
     private Listener listener;
     /** The last time that was trusted, and the monotonic clock at that time. */
@@ -69,6 +69,12 @@ public final class ClockGuard implements EpochClock
     public void listener(final Listener newListener)
     {
         listener = newListener;
+    }
+
+    /** Called when a reload may have added the first other node, or removed the last one. */
+    public void hasPeers(final boolean hasAny)
+    {
+        hasPeers = hasAny;
     }
 
     @Override

@@ -190,6 +190,16 @@ class ClockGuardTest implements ClockGuard.Listener
         assertEquals(List.of(), events);
     }
 
+    @Test
+    void shouldIgnoreAJumpOnceASingleNodeHasGainedAPeer()
+    {
+        guard = start(false);
+        guard.hasPeers(true);
+        errorMs = HOUR_MS;
+
+        assertEquals(trueMs, guard.time());
+    }
+
     /** As in https://github.com/cockroachdb/cockroach/issues/25109, a restart must neither accept the jump nor fail. */
     @Test
     void shouldTakeTheTimeOfAnotherNodeAfterStartingWithAWrongClock()
