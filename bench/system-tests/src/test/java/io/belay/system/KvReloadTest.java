@@ -1,6 +1,7 @@
 package io.belay.system;
 
 import io.belay.cli.common.KvSettings;
+import io.belay.client.ReloadReport;
 import io.belay.fixture.Cluster;
 import io.belay.fixture.StoreCalls;
 import io.belay.kv.BelayStore;
@@ -54,8 +55,9 @@ class KvReloadTest
             process.reload(config(cluster));
             assertEquals(Map.of(ALPHA, List.of(STORE, "spare")), store.shards().marketsByNode());
 
-            cluster.alpha().close();
-            cluster.start(ALPHA).awaitLive("spare");
+            final ReloadReport report = cluster.alpha().node().reload(false);
+            assertTrue(report.isDone() && report.needsRestart().isEmpty(), report::toString);
+            cluster.alpha().awaitLive("spare");
             store.put(bytes("a"), bytes("2"));
             StoreCalls.change(store, (planner) -> planner.split(bytes("m"), null));
 

@@ -22,7 +22,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -252,10 +251,16 @@ final class NodeMarkets implements MarketHost, Agent
                 "of snapshots: restart the node for that, or use a prefix that only new markets have");
         }
 
-        if (!Objects.equals(config.get().firstShards().get(old.name()), next.firstShards().get(old.name())))
+        if (!firstShardOf(old.name(), config.get()).equals(firstShardOf(old.name(), next)))
         {
-            throw new ConfigException("the running market '" + old.name() + "' would become a shard: restart the node for that");
+            throw new ConfigException("the running market '" + old.name() + "' would become a shard: restart the node for " +
+                "that, or add a new market instead");
         }
+    }
+
+    private static String firstShardOf(final String market, final NodeConfig config)
+    {
+        return config.firstShards().getOrDefault(market, market);
     }
 
     private static List<Number> policyOf(final MarketDefinition market)

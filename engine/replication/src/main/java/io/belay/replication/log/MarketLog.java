@@ -31,7 +31,7 @@ public final class MarketLog
     private final CeilingLease lease = new CeilingLease();
     private final JumpMarker timestamps;
     /** Null unless the market is a shard of a store that has several. */
-    private final ShardClock shard;
+    private ShardClock shard;
     private HybridLogicalClock clock;
     private boolean isBehindOtherShards;
     private EntryPublisher entries;
@@ -69,10 +69,16 @@ public final class MarketLog
         next = node.nextEntry;
         clock = node.clock();
         timestamps = new JumpMarker(clock, node::nanoTime);
-        final StoreClock store = null == node.clocks ? null : node.clocks.storeOf(marketId);
-        shard = null == store ? null : new ShardClock(store, clock, node.clocks.guard, node::nanoTime);
+        shard = newShardClock();
         restart();
         floorClock(history.lastHlc());
+    }
+
+    private ShardClock newShardClock()
+    {
+        final StoreClock store = null == node.clocks ? null : node.clocks.storeOf(marketId);
+
+        return null == store ? null : new ShardClock(store, node.clock(), node.clocks.guard, node::nanoTime);
     }
 
     public long marketId()
@@ -213,6 +219,7 @@ public final class MarketLog
     /** Compares the clock of a shard with the wall clock and with the other shards. Must be called at each heartbeat. */
     public void updateClock(final boolean isOwner)
     {
+        shard = null == shard ? newShardClock() : shard; // A reload may have added the store's second market.
         if (null != shard)
         {
             shard.update(isOwner && history.lastTxid() > 0 ? history.lastHlc() : Hlc.NONE);

@@ -21,14 +21,15 @@ public final class NodeClocks
     public NodeClocks(final ClockGuard guard, final Map<String, String> firstShards)
     {
         this.guard = guard;
-        firstShards.values().stream().distinct().sorted().forEach((first) -> stores.add(new StoreClock(MarketId.of(first))));
-        stores.forEach((store) -> storesByShard.put(store.marketId, store));
         addShards(firstShards);
     }
 
-    /** Adds shards to the known stores. Once the owner agent runs, only its thread may call this. */
+    /** Adds shards, and the stores that had only one market. Once the owner agent runs, only its thread may call this. */
     public void addShards(final Map<String, String> firstShards)
     {
+        firstShards.values().stream().distinct().sorted().map(MarketId::of).filter((first) -> null == storeOf(first))
+            .forEach((first) -> stores.add(new StoreClock(first)));
+        stores.forEach((store) -> storesByShard.put(store.marketId, store));
         firstShards.forEach((market, first) -> storesByShard.put(MarketId.of(market), storeOf(MarketId.of(first))));
     }
 
