@@ -88,7 +88,7 @@ class InitAndUpTest
     }
 
     @Test
-    void shouldRunReportRestartAndStopTheServices()
+    void shouldRunReportReloadRestartAndStopTheServices() throws IOException
     {
         network.host(ALPHA).run("ip link set eth0 down");
         final Child alpha = up(ALPHA).awaitLine("READY up name=alpha services=driver,metrics,node,files,serve dir=");
@@ -107,6 +107,7 @@ class InitAndUpTest
             .orElseThrow().destroyForcibly();
         Await.until("serve has restarted", () -> alpha.output().matches("(?s).*signal 9.*started: serve.*"), alpha::output);
 
+        assertReloads(alpha);
         assertEquals(143, alpha.terminate(), alpha::output);
         Await.until("beta accepts appends alone", () -> trader.output().matches("(?s).* DURABLE \\d+ 1 .*"), beta::output);
         trader.kill();
@@ -118,6 +119,19 @@ class InitAndUpTest
             "-Dbelay.markets=BTC-USD", "node beta is running with other settings for belay.market.*, belay.markets");
         assertEquals(0, CommandRun.of("init", "a=192.0.2.1", "b=192.0.2.2", "--out", directory + "/other").code());
         assertNewNodeIsRefused("-Dbelay.link.secret.file=" + directory + "/other/secret", "Run 'belay init' only once");
+    }
+
+    private void assertReloads(final Child up) throws IOException
+    {
+        final String original = Files.readString(Path.of(file));
+        Files.writeString(Path.of(file), original + "belay.journal.retention.bytes=much\n");
+        assertExits(belay(ALPHA, "config", "reload", "--aeron-dir", "/dev/shm/belay"), 1, "belay.journal.retention.bytes");
+
+        Files.writeString(Path.of(file), original + "belay.journal.retention.bytes=7g\n");
+        assertExits(belay(ALPHA, "config", "reload", "--dry-run", "--aeron-dir", "/dev/shm/belay"), 0, "would apply: ");
+        network.host(ALPHA).run("kill -HUP " + up.output().replaceFirst("(?s).*READY up [^\n]*pid=(\\d+).*", "$1"));
+        Await.until("the node has reloaded", () -> up.output().contains("applied: belay.journal.retention.bytes"), up::output);
+        Files.writeString(Path.of(file), original);
     }
 
     private void assertStoppedServiceIsReported()

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import static io.belay.fixture.Cluster.ALPHA;
 import static io.belay.fixture.Cluster.BTC;
@@ -41,7 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** The backup follows the files in its node's directory, which these tests write in place of the node. */
+/** The backup follows the files in its node's directory, which some of these tests write in place of the node. */
 @Tag("slow")
 class MarketListBackupTest
 {
@@ -101,6 +102,35 @@ class MarketListBackupTest
         expect(0, "are deleted, and are not rebuilt: " + BTC,
             belay("rebuild", directory.resolve("deleted"), "--from", cold, "--accept-loss", "--config", cluster.file(ALPHA)));
         assertTrue(MarketListFile.read(directory.resolve("deleted")).isDeleted(ID));
+    }
+
+    private CommandRun market(final Object... arguments)
+    {
+        return belay(Stream.concat(Stream.of("market"), Stream.concat(Stream.of(arguments),
+            Stream.of("--aeron-dir", cluster.aeronDirectory()))).toArray());
+    }
+
+    /** redpanda-data/redpanda#7460: a topic was deleted while its object store could not be reached. */
+    @Test
+    void shouldDeleteOnlyWhatIsBackedUpUnlessForcedAndThenPurgeIt() throws IOException
+    {
+        cluster.with("belay.markets.dynamic", "OPT-*").startNodes();
+        final List<String> names = List.of("OPT-1", "OPT-2");
+        for (final String name : names)
+        {
+            expect(0, "create: DONE", market("create", name));
+            cluster.market(name).append(ALPHA, 3, 100);
+            expect(0, "close: DONE", market("close", name));
+        }
+
+        expect(1, "the backup of market 'OPT-1' is not known to reach txid 3", market("delete", "OPT-1", "--timeout", "1s"));
+        expect(0, "delete: DONE", market("delete", "OPT-2", "--force"));
+        cluster.files().start(ALPHA);
+        Await.until("the backup has it", () -> 0 == market("delete", "OPT-1").code(), this::status);
+        expect(0, "lastTxid=3", belay("rebuild", directory.resolve("read"), "--from", cold, "--market", "OPT-1"));
+
+        expect(0, "backup objects purged", market("delete", "OPT-1", "--purge-backup", "--config", cluster.file(ALPHA)));
+        assertEquals(List.of(), ObjectName.list(new DirectoryObjectStore(cold), MarketId.of("OPT-1"), 0));
     }
 
     @Test

@@ -80,6 +80,7 @@ class DevClusterTest
         awaitExit(services);
         assertEquals(field(first, "redis"), field(second, "redis"));
         assertRuns(APPEND, 0, "DURABLE txid=2 w=2");
+        assertRuns("scripts/belay market create any-name", 0, "create: DONE");
         assertGivesWayToAnotherCluster(second);
 
         final List<ProcessHandle> restarted = servicesOf(second);
