@@ -22,7 +22,7 @@ final class HealthCheck
     {
     }
 
-    /** Returns the workloads of the last sample that have completed nothing since the first one. */
+    /** Returns the workloads of the last sample that have completed nothing since the first one that has them. */
     static Set<String> stalledWorkloads(final List<Sample> samples)
     {
         if (samples.isEmpty())
@@ -31,7 +31,9 @@ final class HealthCheck
         }
 
         final Map<String, Long> counts = new TreeMap<>(samples.get(samples.size() - 1).counts());
-        counts.entrySet().removeIf((each) -> each.getValue() > samples.get(0).counts().getOrDefault(each.getKey(), 0L));
+        final Map<String, Long> firstCounts = new HashMap<>();
+        samples.forEach((sample) -> sample.counts().forEach(firstCounts::putIfAbsent));
+        counts.entrySet().removeIf((each) -> each.getValue() > firstCounts.get(each.getKey()));
 
         return counts.keySet();
     }

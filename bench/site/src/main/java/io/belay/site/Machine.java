@@ -177,6 +177,14 @@ final class Machine
         return running.values().stream().allMatch((program) -> program.isAlive() && program.isReady());
     }
 
+    /** Returns whether a program has been launched, and is still starting. Any thread may call it. */
+    boolean isStarting(final String name)
+    {
+        final ChildProcess program = running.get(name);
+
+        return null != program && program.isAlive() && !program.isReady();
+    }
+
     /** Reports the programs that have exited, and starts them again, as a user's supervisor would. */
     void restartExitedPrograms() throws IOException
     {

@@ -21,6 +21,7 @@ final class Trader
     private static final int EXTRA_SECONDS = 3600;
     private static final long NUMBERS_PER_START = 100_000_000;
 
+    private final Machine machine;
     private final History history;
     private int startCount;
     private int measuredCount;
@@ -28,6 +29,7 @@ final class Trader
     /** Installs the process on a machine, without starting it. */
     Trader(final Machine machine, final long clientId, final long seconds, final long seed)
     {
+        this.machine = machine;
         final Path file = machine.shell().home().resolve("history-" + clientId);
         final List<String> markets = List.of(SiteSetup.QUOTES);
         history = History.create(
@@ -39,6 +41,11 @@ final class Trader
             arguments.addAll(List.of("--resend", "--remote", "--first-number=" + ++startCount * NUMBERS_PER_START));
             return machine.shell().installation().belay(arguments);
         });
+    }
+
+    boolean isStarting()
+    {
+        return machine.isStarting(PROGRAM);
     }
 
     History history()

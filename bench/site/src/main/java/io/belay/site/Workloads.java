@@ -31,7 +31,7 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
             new Members(site, timeline, number), new Bank(site, timeline, "t" + number, plan.seed()),
             new RedisWriter(site, timeline, "r" + number), new RemoteReader(site, timeline, positions));
         machine.startProgram(Trader.PROGRAM);
-        Wait.atMost(Wait.TIMEOUT_MS, machine::isReady); // The start of its JVM must not count as an outage.
+        Wait.atMost(Wait.TIMEOUT_MS, machine::isReady);
         List.of(load.bank, load.redis, load.reader).forEach(ClientThread::start);
 
         return load;
@@ -57,8 +57,12 @@ record Workloads(Trader trader, EngineGateway orders, Members members, Bank bank
     Map<String, Long> counts()
     {
         final Map<String, Long> counts = new TreeMap<>(redis.counts());
-        counts.putAll(Map.of("appends", trader.history().durableCount(), "transfers", (long)bank.committed().size(),
-            "reader", reader.count(SiteSetup.QUOTES)));
+        counts.put("transfers", (long)bank.committed().size());
+        if (!trader.isStarting()) // The start of its JVM must not count as an outage of the site.
+        {
+            counts.putAll(Map.of("appends", trader.history().durableCount(), "reader", reader.count(SiteSetup.QUOTES)));
+        }
+
         if (hasGateways())
         {
             counts.putAll(Map.of("orders", orders.replyCount(), "trades", reader.count(SiteSetup.TRADES),

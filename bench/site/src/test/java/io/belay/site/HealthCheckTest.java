@@ -29,6 +29,16 @@ class HealthCheckTest
         assertEquals(Set.of(Sample.UNKNOWN), HealthCheck.stalledWorkloads(List.of()));
     }
 
+    @Test
+    void shouldJudgeAWorkloadFromTheEndOfItsStart()
+    {
+        final List<Sample> samples = stall(38, "well").stream().map((each) -> each.time() > 0 && each.time() < 20 ?
+            new Sample(each.time(), "well", List.of(), Set.of(), Map.of(), List.of()) : each).toList();
+
+        assertEquals(List.of(), HealthCheck.hiddenOutages(samples));
+        assertEquals(Set.of("orders"), HealthCheck.stalledWorkloads(samples.subList(18, 23)));
+    }
+
     @ParameterizedTest
     @CsvSource(quoteCharacter = '"', textBlock = """
         well,    BelayMarketsDown, 'cluster status' showed no problem
