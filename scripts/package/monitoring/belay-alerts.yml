@@ -255,9 +255,11 @@ groups:
   - name: belay-ticket
     rules:
       # One healthy uploader per market is enough. The range prevents restarts of a failing uploader from resetting "for".
+      # It must not count a market that has been deleted since.
       - alert: BelayBackupOld
         expr: |-
           count by (job) (max by (job, market) (max_over_time(belay_market_backup_info{state=~"FAILING|OLD"}[3m]))
+          and on (job, market) belay_market_backup_info
           unless on (job, market) belay_market_backup_info{state="OK"})
         for: 5m
         labels:

@@ -471,6 +471,18 @@ tests:
       - expr: count(ALERTS{alertname="BelayBackupOld",alertstate="firing"})
         eval_time: 13m
         exp_samples: [{ value: 1 }]
+  - name: Markets that only one node was late to back up are deleted one after the other
+    interval: 1m
+    input_series:
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="A",state="OLD"}', values: 1 1 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="beta",market="A",state="OK"}', values: 1 1 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="B",state="OLD"}', values: 1x3 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="beta",market="B",state="OK"}', values: 1x3 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="alpha",market="C",state="OLD"}', values: 1x5 stale }
+      - { series: 'belay_market_backup_info{job="belay",node="beta",market="C",state="OK"}', values: 1x5 stale }
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="BelayBackupOld",alertstate="firing"})
+        eval_time: 7m
   - name: A healthy backup becomes UNKNOWN
     interval: 1m
     input_series:
