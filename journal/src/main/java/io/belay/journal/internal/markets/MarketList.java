@@ -35,11 +35,7 @@ public final class MarketList
     /** Returns the record that merging would result in, or null if it would change nothing. */
     public synchronized MarketRecord preview(final MarketRecord other)
     {
-        return isDeleted(other.marketId()) ? null : changeOf(records.get(other.marketId()), other);
-    }
-
-    private static MarketRecord changeOf(final MarketRecord known, final MarketRecord other)
-    {
+        final MarketRecord known = get(other.marketId());
         final MarketRecord merged = null == known ? other : known.merge(other);
 
         return null != known && merged.digest() == known.digest() ? null : merged;
@@ -48,22 +44,16 @@ public final class MarketList
     /** Merges a record, and returns whether that has changed the list. */
     public synchronized boolean merge(final MarketRecord other)
     {
-        final Long marketId = other.marketId();
-        final MarketRecord old = records.get(marketId);
-        final MarketRecord merged = null == old && isDeleted(other.marketId()) ? null : changeOf(old, other);
+        final MarketRecord merged = preview(other);
         if (null == merged)
         {
             return false;
         }
 
+        final MarketRecord old = merged.isDeleted() ? records.remove(merged.marketId()) : records.put(merged.marketId(), merged);
         if (merged.isDeleted())
         {
-            records.remove(marketId);
             tombstones.put(merged.marketId(), NOT_DELETED == merged.originJournalId() ? 0 : merged.originJournalId());
-        }
-        else
-        {
-            records.put(marketId, merged);
         }
         digest += merged.digest() - (null == old ? 0 : old.digest());
 
