@@ -35,6 +35,11 @@ class ReusedAddressTest
     @Test
     void shouldNotKeepReconnectingToTheOtherNodes()
     {
+        final FakeNode owner = rig.addNode("gamma");
+        owner.isOwner = true;
+        rig.others.forEach((node) -> node.owner = owner.name);
+        rig.market(); // A client without markets does not connect to other nodes.
+        rig.pollFor(2 * TIMEOUT_MS);
         final int connectionCount = rig.nodes.opened.size();
 
         rig.pollFor(2 * TIMEOUT_MS);
