@@ -184,6 +184,7 @@
   <!-- 0xA08D -->
   <sbe:message name="MarketRemoval" id="41101" description="Node to coordinators: markets have been deleted">
     <field name="correlationId" id="1" type="uint64"/>
+    <field name="journalId" id="2" type="uint64" description="The sender's journal"/>
     <group name="markets" id="10" dimensionType="groupSizeEncoding">
       <field name="marketId" id="11" type="uint64"/>
     </group>

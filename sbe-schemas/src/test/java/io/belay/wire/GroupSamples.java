@@ -196,7 +196,7 @@ final class GroupSamples
     private int marketRemoval(final MutableDirectBuffer buffer)
     {
         final MarketRemovalEncoder encoder = new MarketRemovalEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(1).marketsCount(2).next().marketId(2).next().marketId(3);
+        encoder.correlationId(1).journalId(4).marketsCount(2).next().marketId(2).next().marketId(3);
 
         return encoder.limit();
     }

@@ -356,7 +356,8 @@ final class SimNode
         repairs = Mix.REPAIRS == world.mix() ? connectRepairs() : null;
         if (world.mix().changesMarkets())
         {
-            marketHost = new SimMarketHost(world, this, replication, null == arbiter ? (marketId) -> { } : arbiter::forgetMarket);
+            marketHost = new SimMarketHost(world, this, replication,
+                null == arbiter ? (id) -> { } : (id) -> arbiter.forgetMarket(id, disk.journal().journalId()));
         }
         else
         {

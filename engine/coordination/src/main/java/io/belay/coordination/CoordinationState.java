@@ -228,10 +228,15 @@ public final class CoordinationState
     private int onMarketRemoval(final MarketRemovalDecoder removal, final MutableDirectBuffer response)
     {
         final long correlationId = removal.correlationId();
+        final long journalId = removal.journalId();
         for (final MarketRemovalDecoder.MarketsDecoder market : removal.markets())
         {
-            permits.remove(market.marketId());
-            files.removeMarket(market.marketId());
+            final DegradedPermit permit = permits.get(market.marketId());
+            if (null == permit || permit.replicaSet().mayBeRemovedBy(journalId))
+            {
+                permits.remove(market.marketId());
+                files.removeMarket(market.marketId());
+            }
         }
 
         return new MarketRemovedEncoder().wrapAndApplyHeader(response, 0, headerEncoder).correlationId(correlationId).limit();

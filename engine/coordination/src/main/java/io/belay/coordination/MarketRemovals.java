@@ -23,6 +23,7 @@ final class MarketRemovals
     private final LongArrayList waiting = new LongArrayList();
     private final LongConsumer onForgotten;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private volatile long journalId;
     /** The length of the unconfirmed command in the buffer, or 0 if there is none. */
     private int length;
     private long correlationId;
@@ -35,8 +36,9 @@ final class MarketRemovals
         this.onForgotten = onForgotten;
     }
 
-    void add(final long marketId)
+    void add(final long marketId, final long senderJournalId)
     {
+        journalId = senderJournalId;
         added.add(marketId);
     }
 
@@ -75,7 +77,8 @@ final class MarketRemovals
     {
         final int count = Math.min(BATCH_MAX, waiting.size());
         final MarketRemovalEncoder encoder = new MarketRemovalEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
-        final MarketRemovalEncoder.MarketsEncoder markets = encoder.correlationId(++correlationId).marketsCount(count);
+        final MarketRemovalEncoder.MarketsEncoder markets =
+            encoder.correlationId(++correlationId).journalId(journalId).marketsCount(count);
         for (int i = 0; i < count; i++)
         {
             markets.next().marketId(waiting.removeAt(waiting.size() - 1));

@@ -48,18 +48,45 @@ class MarketRemovalTest
     }
 
     @Test
+    void shouldStillFailOverAfterAnotherClustersJournalHasDeletedAMarketOfTheSameName()
+    {
+        report(1);
+        run(50);
+        final CoordinatorArbiter stranger = arbiter(1);
+        stranger.forgetMarket(1, 99);
+        stranger.doWork();
+        standby.tryAcquirePermit(1, 72, CHAIN);
+        run(50);
+
+        assertTrue(standby.tryAcquirePermit(1, 72, CHAIN));
+        assertEquals(1, group.state.files().all().size());
+    }
+
+    @Test
+    void shouldLetAFormerReplicaTakeBackItsLateReport()
+    {
+        owner.releasePermit(1, 73, CHAIN);
+        run(50);
+        assertEquals(Set.of("M1"), group.state.permits().keySet());
+
+        owner.forgetMarket(1, 73);
+        run(2);
+        assertEquals(Set.of(), group.state.permits().keySet());
+    }
+
+    @Test
     void shouldGrantNothingToAStaleReplicaAndForgetItsReportAgain()
     {
         report(1);
         run(50);
-        owner.forgetMarket(1);
+        owner.forgetMarket(1, 71);
         standby = arbiter(2);
         standby.tryAcquirePermit(1, 72, CHAIN);
         run(50);
         assertFalse(standby.tryAcquirePermit(1, 72, CHAIN));
         assertEquals(Set.of("M1"), group.state.permits().keySet());
 
-        standby.forgetMarket(1);
+        standby.forgetMarket(1, 72);
         run(2);
         assertEquals(Set.of(), group.state.permits().keySet());
         assertTrue(standby.isIdle());
@@ -81,7 +108,7 @@ class MarketRemovalTest
         run(50);
         group.unknownTemplateId = MarketRemovalDecoder.TEMPLATE_ID;
         group.commands.clear();
-        owner.forgetMarket(1);
+        owner.forgetMarket(1, 71);
         run(1_000);
         assertEquals(12, group.commands.size());
         assertFalse(owner.isRequestPending());
@@ -101,7 +128,7 @@ class MarketRemovalTest
         run(4);
         assertTrue(group.state.isReportedByBoth("M1001"));
 
-        LongStream.rangeClosed(1, 1_000).forEach(owner::forgetMarket);
+        LongStream.rangeClosed(1, 1_000).forEach((marketId) -> owner.forgetMarket(marketId, 71));
         run(1_000 / MarketRemovals.BATCH_MAX);
         assertEquals(Set.of("M1001"), group.state.permits().keySet());
         assertEquals(1, group.state.files().all().size());

@@ -328,7 +328,8 @@ public final class NodeWiring implements AutoCloseable
     {
         snapshots.reportTo(status, null == coordinatorArbiter ? null : coordinatorArbiter.files());
         markets = new NodeMarkets(() -> config, stored, marketWiring, Path.of(aeronStreams.directoryName()),
-            null == coordinatorArbiter ? (marketId) -> { } : coordinatorArbiter::forgetMarket, this::startFollowerFeed);
+            null == coordinatorArbiter ? (id) -> { } : (id) -> coordinatorArbiter.forgetMarket(id, journal.journalId()),
+            this::startFollowerFeed);
         final MarketCommands commands = replication.enableMarketList(stored.list(), markets);
         replication.enableFollowers(streams);
         markets.startAll(journal.markets());
