@@ -24,13 +24,7 @@ public final class DeletedMarkets implements LongPredicate
 
     public DeletedMarkets refresh() throws IOException
     {
-        file.poll((market) ->
-        {
-            if (market.isDeleted())
-            {
-                ids.add(market.marketId());
-            }
-        });
+        file.poll(MarketRecord.Filter.TOMBSTONES, (market) -> ids.add(market.marketId()));
 
         return this;
     }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The market list of a node that is starting, and its file. Read errors are thrown as {@link UncheckedIOException}.
@@ -23,13 +22,21 @@ public record LoadedMarketList(MarketListFile file, MarketList list, List<Long> 
         final MarketListFile file = new MarketListFile(directory);
         final MarketList list = new MarketList();
         final Deque<Long> deleted = new ArrayDeque<>();
-        read(file, (each) ->
+        try
         {
-            if (list.merge(each) && each.isDeleted() && deleted.add(each.marketId()) && deleted.size() > LAST_DELETED_MAX)
+            file.load(list, (marketId) ->
             {
-                deleted.remove();
-            }
-        });
+                if (deleted.add(marketId) && deleted.size() > LAST_DELETED_MAX)
+                {
+                    deleted.remove();
+                }
+            });
+            file.sync();
+        }
+        catch (final IOException ex)
+        {
+            throw unreadable(ex);
+        }
 
         return new LoadedMarketList(file, list, List.copyOf(deleted));
     }
@@ -37,20 +44,20 @@ public record LoadedMarketList(MarketListFile file, MarketList list, List<Long> 
     /** Reads what the previous process has stored until it released the journal's lock. */
     public void onJournalLocked()
     {
-        read(file, list::merge);
-    }
-
-    private static void read(final MarketListFile file, final Consumer<MarketRecord> consumer)
-    {
         try
         {
-            file.poll(consumer);
+            file.poll(list::merge);
             file.sync();
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("the market list cannot be read: " + ex.getMessage(), ex);
+            throw unreadable(ex);
         }
+    }
+
+    private static UncheckedIOException unreadable(final IOException ex)
+    {
+        return new UncheckedIOException("the market list cannot be read: " + ex.getMessage(), ex);
     }
 
     /** Returns whether a command has created or deleted a market. */

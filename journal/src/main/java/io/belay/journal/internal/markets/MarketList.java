@@ -1,12 +1,11 @@
 package io.belay.journal.internal.markets;
 
 import io.belay.wire.MarketId;
-import org.agrona.collections.Long2LongHashMap;
 
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The markets that have been created, closed or deleted by a command. A market of {@code belay.markets} is absent until it is
@@ -14,22 +13,53 @@ import java.util.stream.Stream;
  */
 public final class MarketList
 {
-    private static final long NOT_DELETED = -1;
+    private static final char NOT_DELETED = 0;
 
     private final Map<Long, MarketRecord> records = new LinkedHashMap<>();
-    private final Long2LongHashMap tombstones = new Long2LongHashMap(16, 0.8f, NOT_DELETED);
+    private final IndexedLongs ids = new IndexedLongs();
+    /** The journals in which deleted markets began, which are few. The first is 0, for unknown. */
+    private final IndexedLongs origins = new IndexedLongs();
+    /** By the index of a market: the index of its origin plus 1, if it is deleted. */
+    private char[] tombstones = new char[ids.capacity()];
     private long digest;
+
+    public MarketList()
+    {
+        origins.add(0);
+    }
 
     /** Returns the record of a market, or null. */
     public synchronized MarketRecord get(final long marketId)
     {
-        return isDeleted(marketId) ?
-            MarketRecord.advanced(marketId, "", MarketRecord.State.DELETED, tombstones.get(marketId)) : records.get(marketId);
+        final int index = ids.indexOf(marketId);
+
+        return IndexedLongs.ABSENT == index ? null : getAt(index);
+    }
+
+    /** Returns the record of the market that has an {@linkplain #indexOf index}. */
+    public synchronized MarketRecord getAt(final int index)
+    {
+        return NOT_DELETED == tombstones[index] ? records.get(ids.get(index)) :
+            MarketRecord.advanced(ids.get(index), "", MarketRecord.State.DELETED, origins.get(tombstones[index] - 1));
+    }
+
+    /** Returns how many markets became known before one, or -1 if it is unknown. */
+    public synchronized int indexOf(final long marketId)
+    {
+        return ids.indexOf(marketId);
+    }
+
+    /** Returns the number of markets, including the deleted ones. */
+    public synchronized int size()
+    {
+        return ids.size();
     }
 
     public synchronized boolean isDeleted(final long marketId)
     {
-        return tombstones.containsKey(marketId);
+        final int index = ids.indexOf(marketId);
+
+        return IndexedLongs.ABSENT != index && NOT_DELETED != tombstones[index];
     }
 
     /** Returns the record that merging would result in, or null if it would change nothing. */
@@ -51,13 +81,23 @@ public final class MarketList
         }
 
         final MarketRecord old = merged.isDeleted() ? records.remove(merged.marketId()) : records.put(merged.marketId(), merged);
-        if (merged.isDeleted())
+        final int index = ids.add(merged.marketId());
+        if (index == tombstones.length)
         {
-            tombstones.put(merged.marketId(), NOT_DELETED == merged.originJournalId() ? 0 : merged.originJournalId());
+            tombstones = Arrays.copyOf(tombstones, ids.capacity());
         }
+        tombstones[index] = merged.isDeleted() ? tombstoneOf(merged.originJournalId()) : NOT_DELETED;
         digest += merged.digest() - (null == old ? 0 : old.digest());
 
         return true;
+    }
+
+    /** Beyond 65,534 different journals, a further origin counts as unknown. */
+    private char tombstoneOf(final long origin)
+    {
+        final int index = origins.size() < Character.MAX_VALUE ? origins.add(origin) : Math.max(0, origins.indexOf(origin));
+
+        return (char)(index + 1);
     }
 
     /** Returns the open and closed markets, in the order in which they became known. */
@@ -77,10 +117,10 @@ public final class MarketList
         return names;
     }
 
-    /** Returns the ids of all markets, with the deleted ones last. */
+    /** Returns the ids of all markets, including the deleted ones, in the order in which they became known. */
     public synchronized long[] ids()
     {
-        return Stream.concat(records.keySet().stream(), tombstones.keySet().stream()).mapToLong(Long::longValue).toArray();
+        return ids.toArray();
     }
 
     /** Returns a number that is equal for lists with the same content, and 0 for an empty one. */

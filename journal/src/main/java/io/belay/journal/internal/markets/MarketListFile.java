@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -60,9 +61,30 @@ public final class MarketListFile
     public static MarketList read(final Path nodeDirectory) throws IOException
     {
         final MarketList list = new MarketList();
-        new MarketListFile(nodeDirectory).poll(list::merge);
+        new MarketListFile(nodeDirectory).load(list, (marketId) -> { });
 
         return list;
+    }
+
+    /**
+     * Merges the whole file into a list. It reads the tombstones first, and then skips the earlier records of their markets,
+     * which are most of an old file.
+     *
+     * @param onDeleted receives the ids of the deleted markets, in the order of their deletion.
+     */
+    void load(final MarketList list, final LongConsumer onDeleted) throws IOException
+    {
+        final Consumer<MarketRecord> merge = (each) ->
+        {
+            if (list.merge(each) && each.isDeleted())
+            {
+                onDeleted.accept(each.marketId());
+            }
+        };
+        end = 0;
+        poll(MarketRecord.Filter.TOMBSTONES, merge);
+        end = 0;
+        poll((marketId, isDeleted) -> !list.isDeleted(marketId), merge);
     }
 
     /**
@@ -73,6 +95,11 @@ public final class MarketListFile
      */
     public void poll(final Consumer<MarketRecord> consumer) throws IOException
     {
+        poll(MarketRecord.Filter.ALL, consumer);
+    }
+
+    void poll(final MarketRecord.Filter filter, final Consumer<MarketRecord> consumer) throws IOException
+    {
         isRead = false;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file)))
         {
@@ -82,7 +109,7 @@ public final class MarketListFile
             byte[] block = readBlock(in, size - end);
             while (null != block && !Arrays.equals(TRAILER, block))
             {
-                MarketRecord.decode(block).forEach(consumer);
+                MarketRecord.decode(block, filter).forEach(consumer);
                 advance(block);
                 block = readBlock(in, size - end);
             }

@@ -27,6 +27,7 @@ public record MarketRecord(
     public static final int LENGTH_MAX = 23 + MarketId.NAME_LENGTH_MAX;
 
     private static final int FIXED_LENGTH = LENGTH_MAX - MarketId.NAME_LENGTH_MAX;
+    private static final int STATE_OFFSET = 20;
     private static final State[] STATES = State.values();
 
     /** The states, in the only order in which a market passes through them. */
@@ -40,6 +41,16 @@ public record MarketRecord(
         {
             this.code = code;
         }
+    }
+
+    /** Selects records before they are decoded. */
+    @FunctionalInterface
+    interface Filter
+    {
+        Filter ALL = (marketId, isDeleted) -> true;
+        Filter TOMBSTONES = (marketId, isDeleted) -> isDeleted;
+
+        boolean accepts(long marketId, boolean isDeleted);
     }
 
     public static MarketRecord created(final String name, final int ownerNodeId, final int standbyNodeId)
@@ -131,31 +142,49 @@ public record MarketRecord(
      */
     public static List<MarketRecord> decode(final byte[] encoded)
     {
+        return decode(encoded, Filter.ALL);
+    }
+
+    static List<MarketRecord> decode(final byte[] encoded, final Filter filter)
+    {
         final ByteBuffer bytes = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
         final List<MarketRecord> records = new ArrayList<>();
-        while (bytes.hasRemaining())
+        int offset = 0;
+        while (offset < encoded.length)
         {
-            require(bytes.remaining() >= FIXED_LENGTH);
-            final long id = bytes.getLong();
-            final long origin = bytes.getLong();
-            final int owner = bytes.getChar();
-            final int standby = bytes.getChar();
-            final int code = Byte.toUnsignedInt(bytes.get());
-            final int flags = Byte.toUnsignedInt(bytes.get());
-            final int length = Byte.toUnsignedInt(bytes.get());
-            require(code < STATES.length && flags <= 1 && length <= Math.min(MarketId.NAME_LENGTH_MAX, bytes.remaining()));
-            require(MarketId.NONE != id && (0 == owner ? 0 == standby : owner != standby));
-            require(0 == flags || State.OPEN.code != code);
-            for (int i = 0; i < length; i++)
+            require(encoded.length - offset >= FIXED_LENGTH);
+            final int length = Byte.toUnsignedInt(encoded[offset + FIXED_LENGTH - 1]);
+            require(length <= Math.min(MarketId.NAME_LENGTH_MAX, encoded.length - offset - FIXED_LENGTH));
+            if (filter.accepts(bytes.getLong(offset), State.DELETED.code == encoded[offset + STATE_OFFSET]))
             {
-                require(encoded[bytes.position() + i] > ' '); // Names are printed, and stored one per line.
+                records.add(decodeOne(bytes.position(offset), encoded));
             }
-            final String text = new String(encoded, bytes.position(), length, StandardCharsets.US_ASCII);
-            bytes.position(bytes.position() + length);
-            records.add(new MarketRecord(id, text, STATES[code], owner, standby, 1 == flags, origin));
+            offset += FIXED_LENGTH + length;
         }
 
         return records;
+    }
+
+    private static MarketRecord decodeOne(final ByteBuffer bytes, final byte[] encoded)
+    {
+        final long id = bytes.getLong();
+        final long origin = bytes.getLong();
+        final int owner = bytes.getChar();
+        final int standby = bytes.getChar();
+        final int code = Byte.toUnsignedInt(bytes.get());
+        final int flags = Byte.toUnsignedInt(bytes.get());
+        final int length = Byte.toUnsignedInt(bytes.get());
+        require(code < STATES.length && flags <= 1);
+        require(MarketId.NONE != id && (0 == owner ? 0 == standby : owner != standby));
+        require(0 == flags || State.OPEN.code != code);
+        final int start = bytes.position();
+        for (int i = start; i < start + length; i++)
+        {
+            require(encoded[i] > ' '); // Names are printed, and stored one per line.
+        }
+
+        return new MarketRecord(
+            id, new String(encoded, start, length, StandardCharsets.US_ASCII), STATES[code], owner, standby, 1 == flags, origin);
     }
 
     private static void require(final boolean isValid)

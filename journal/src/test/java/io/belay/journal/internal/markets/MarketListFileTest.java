@@ -96,6 +96,25 @@ class MarketListFileTest
     }
 
     @Test
+    void shouldLoadTheSameListAsMergingEveryRecordAndThenAppendAtTheEnd() throws IOException
+    {
+        final List<Long> deletedIds = List.of(MarketId.of("C"), MarketId.of("A"));
+        new MarketListFile(directory).append(
+            deletedIds.stream().map((id) -> MarketRecord.advanced(id, "", MarketRecord.State.DELETED, 7)).toList());
+        append("D", "A");
+        final MarketList merged = new MarketList();
+        new MarketListFile(directory).poll(merged::merge);
+
+        final LoadedMarketList loaded = LoadedMarketList.open(directory);
+        loaded.file().append(List.of(MarketRecord.created("E", 1, 2)));
+
+        assertEquals(merged.digest(), loaded.list().digest());
+        assertEquals(merged.markets(), loaded.list().markets());
+        assertEquals(deletedIds, loaded.lastDeletedIds());
+        assertEquals("ABCDAE", poll(new MarketListFile(directory)));
+    }
+
+    @Test
     void shouldGiveToolsTheNamesOfDeletedMarketsToo() throws IOException
     {
         new MarketListFile(directory).append(List.of(MarketRecord.advanced(MarketId.of("A"), "", MarketRecord.State.DELETED, 0)));

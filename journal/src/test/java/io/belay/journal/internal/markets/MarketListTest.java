@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -53,6 +54,28 @@ class MarketListTest
         assertEquals(DELETED, list.get(ID));
         assertEquals(List.of(), list.markets());
         assertArrayEquals(new long[]{ID}, list.ids());
+    }
+
+    @Test
+    void shouldKeepTheIndexAndOriginOfEachOfManyMarkets()
+    {
+        final MarketList list = new MarketList();
+        final List<MarketRecord> markets =
+            IntStream.range(0, 70_000).mapToObj((i) -> MarketRecord.created("M" + i, 1, 2)).toList();
+        markets.forEach(list::merge);
+        for (int i = 1; i < markets.size(); i++)
+        {
+            list.merge(MarketRecord.advanced(markets.get(i).marketId(), "", MarketRecord.State.DELETED, i));
+        }
+
+        assertEquals(markets.subList(0, 1), list.markets());
+        assertEquals(-1, list.indexOf(ID));
+        for (int i = 1; i < markets.size(); i++)
+        {
+            final long marketId = markets.get(i).marketId();
+            assertEquals(i, list.indexOf(marketId));
+            assertEquals(MarketRecord.advanced(marketId, "", MarketRecord.State.DELETED, i <= 65_534 ? i : 0), list.getAt(i));
+        }
     }
 
     @Test

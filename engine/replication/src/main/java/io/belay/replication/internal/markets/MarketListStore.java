@@ -4,7 +4,6 @@ import io.belay.journal.internal.markets.MarketList;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.replication.internal.tasks.AgentTasks;
 import org.agrona.collections.Long2LongHashMap;
-import org.agrona.collections.LongArrayList;
 
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -24,7 +23,7 @@ final class MarketListStore
     private final MarketHost host;
     private final AgentTasks tasks;
     private final OwnerDirectory directory;
-    private final LongArrayList changedIds = new LongArrayList();
+    private final ChangeOrder order;
     private final Long2LongHashMap countsByMarket = new Long2LongHashMap(0);
     private volatile Version version;
 
@@ -39,23 +38,21 @@ final class MarketListStore
         this.host = host;
         this.tasks = tasks;
         this.directory = directory;
-        for (final long marketId : list.ids())
-        {
-            number(marketId);
-        }
-        version = new Version(changedIds.size(), list.digest());
+        order = new ChangeOrder(list.size());
+        list.markets().forEach((market) -> countsByMarket.put(market.marketId(), list.indexOf(market.marketId()) + 1));
+        version = new Version(order.count(), list.digest());
     }
 
     private void number(final long marketId)
     {
-        changedIds.addLong(marketId);
+        order.add(list.indexOf(marketId));
         if (list.isDeleted(marketId))
         {
             countsByMarket.remove(marketId);
         }
         else
         {
-            countsByMarket.put(marketId, changedIds.size());
+            countsByMarket.put(marketId, order.count());
         }
     }
 
@@ -72,13 +69,13 @@ final class MarketListStore
     /** Returns how many changes a node must confirm to have this market's record; 0 if there is no record. */
     synchronized long changeCountOf(final long marketId)
     {
-        return list.isDeleted(marketId) ? changedIds.size() : countsByMarket.get(marketId);
+        return list.isDeleted(marketId) ? order.count() : countsByMarket.get(marketId);
     }
 
     /** Returns the current records of the markets that some changes were about. */
     synchronized List<MarketRecord> changes(final int from, final int to)
     {
-        return IntStream.range(from, to).mapToObj((i) -> list.get(changedIds.getLong(i))).toList();
+        return IntStream.range(from, to).mapToObj((i) -> list.getAt(order.indexOf(i))).toList();
     }
 
     /**
@@ -132,7 +129,7 @@ final class MarketListStore
 
     private synchronized void publishVersion()
     {
-        version = new Version(changedIds.size(), list.digest());
+        version = new Version(order.count(), list.digest());
     }
 
     private void closeIfNeeded(final MarketRecord changed)
