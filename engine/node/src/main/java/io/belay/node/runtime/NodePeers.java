@@ -39,7 +39,7 @@ final class NodePeers implements AutoCloseable
     private final ErrorHandler errors;
     private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
     private final Map<Integer, String> formerNames = new TreeMap<>();
-    /** The nodes whose streams a failed reload may have left at another address than that in {@link #config}. */
+    /** The nodes that a failed reload may have added, or left at another address than that in {@link #config}. */
     private final Set<Integer> movingNodeIds = new HashSet<>();
     private NodeConfig config;
 
@@ -145,7 +145,9 @@ final class NodePeers implements AutoCloseable
                 replication.tasks().journal().execute(() -> status.ownerLiveness.add(node.id(), node.name()));
             }
         }
-        removedBy(next).forEach((node) -> replication.removeNode(node.id()));
+        removedBy(next).forEach((node) -> movingNodeIds.add(node.id()));
+        next.nodes().values().forEach((node) -> movingNodeIds.remove(node.id()));
+        movingNodeIds.forEach(replication::removeNode);
         movingNodeIds.clear();
         config = next;
         storeNames();
