@@ -2,6 +2,7 @@ package io.belay.system;
 
 import io.belay.client.BelayClient;
 import io.belay.client.Change;
+import io.belay.client.Operator;
 import io.belay.client.Outcome;
 import io.belay.client.ReloadReport;
 import io.belay.fixture.Cluster;
@@ -84,6 +85,24 @@ class ConfigReloadTest
 
         assertEquals(1, append("ETH").txid());
         assertEquals(epoch, append(BTC).epoch());
+    }
+
+    @Test
+    void shouldRefuseMarketsThatDoNotFitOrWereDeletedAndAnotherPolicyForARunningOne()
+    {
+        cluster.with("belay.markets.max", "3").startNodes();
+        final Operator operator = cluster.connect(ALPHA).operator();
+        assertTrue(operator.createMarkets(List.of("OPT-1", "OPT-2"), TIMEOUT_NS).isDone());
+        cluster.with("belay.markets", BTC + ",ETH");
+        assertRefused("has space for 0 more markets, but needs 1");
+
+        assertTrue(operator.closeMarkets(List.of("OPT-1"), TIMEOUT_NS).isDone());
+        assertTrue(operator.deleteMarkets(List.of("OPT-1"), false, TIMEOUT_NS).isDone());
+        cluster.with("belay.markets", BTC + ",OPT-1");
+        assertRefused("a name is never reused");
+
+        cluster.with("belay.markets", BTC).with("belay.market.OPT-2*.snapshots", "NONE");
+        assertRefused("the running market 'OPT-2' would get another");
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -225,6 +226,32 @@ class MetricsTest
     private String shownBy(final URI page) throws IOException, InterruptedException
     {
         return run("", Chromium.command(page, directory)).replaceAll("(?s)<script.*?</script>", "");
+    }
+
+    @Test
+    void shouldShowAFollowerAndAClosedMarketInABrowser() throws IOException, InterruptedException
+    {
+        Programs.assumeInstalled("chromium");
+        cluster = Cluster.withDriver(directory).withGamma().with("belay.market.followers", Cluster.GAMMA);
+        closeables.push(cluster);
+        cluster.start(Cluster.GAMMA);
+        cluster.startNodes();
+        cluster.market(BTC).append(ALPHA, 7, 8);
+        assertTrue(cluster.connect(ALPHA).operator().closeMarkets(List.of(BTC), Cluster.TIMEOUT_NS).isDone());
+        final Supplier<String> status =
+            () -> CommandRun.of("status", cluster.directoryOf(ALPHA).toString(), "--format", "json").out();
+        Await.until("the owner shows that the follower is current",
+            () -> Pattern.compile("(?s)\"followers\".*\"txid\": ?7\\b").matcher(status.get()).find(), status::get);
+
+        final Path file = Files.writeString(directory.resolve("status.json"), status.get());
+        final Path page = directory.resolve("page.html");
+        assertEquals(0, CommandRun.of("dashboard", "--from", file.toString(), "--out", page.toString()).code());
+        final String shown = shownBy(page.toUri());
+
+        assertTrue(shown.contains(">CLOSED"), shown);
+        assertTrue(shown.contains("<section id=\"followers\">"), shown);
+        final String followers = shown.substring(shown.indexOf("<section id=\"followers\">")).split("</section>", 2)[0];
+        assertTrue(followers.contains(">gamma<") && followers.contains(">7<"), followers);
     }
 
     @Test
