@@ -165,7 +165,9 @@ final class Monitor implements AutoCloseable
     void awaitRecovery() throws IOException, InterruptedException
     {
         final AtomicReference<Sample> lastUnhealthy = new AtomicReference<>(latest);
-        Wait.require(() ->
+        final double start = timeline.now();
+        // Three machines with all services saturate a few cores. A JVM then needs up to 80 s to start.
+        Wait.require((site.hasFollower() && CpuSharing.HAS_FEW_CORES ? 2 : 1) * Wait.TIMEOUT_MS, () ->
         {
             final Sample sample = latest;
             final boolean isHealthy = isSiteChanging ? status.isLiveOnTwoDisks() : sample.isWell() && !sample.hasCurrentAlert();
@@ -180,6 +182,7 @@ final class Monitor implements AutoCloseable
 
             return sample.time() - lastUnhealthy.get().time() >= HEALTHY_SECONDS && stalledWorkloads().isEmpty();
         }, () -> "the site has not recovered: " + latest.healthText() + "; the stalled workloads are " + stalledWorkloads());
+        timeline.log("test", "the site has recovered after " + (int)(timeline.now() - start) + " s");
     }
 
     private Set<String> stalledWorkloads()

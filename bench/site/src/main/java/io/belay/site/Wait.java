@@ -27,9 +27,15 @@ final class Wait
     static void require(final Until.Condition<IOException> condition, final Supplier<String> failure)
         throws IOException, InterruptedException
     {
-        if (!atMost(TIMEOUT_MS, condition))
+        require(TIMEOUT_MS, condition, failure);
+    }
+
+    static void require(final long timeoutMs, final Until.Condition<IOException> condition, final Supplier<String> failure)
+        throws IOException, InterruptedException
+    {
+        if (!atMost(timeoutMs, condition))
         {
-            throw new IOException("after " + TIMEOUT_MS / 1000 + " s, " + failure.get());
+            throw new IOException("after " + timeoutMs / 1000 + " s, " + failure.get());
         }
     }
 }
