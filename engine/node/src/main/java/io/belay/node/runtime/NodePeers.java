@@ -6,39 +6,27 @@ import io.belay.node.NodeConfig;
 import io.belay.node.NodeConfig.NodeAddress;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.repair.RepairAgent;
-import io.belay.replication.log.Notice;
-import io.belay.support.file.DurableFiles;
 import io.belay.transport.RemoteNode;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /** Adds, moves and removes the other nodes of a running node. It runs during setup or on the control thread. */
 final class NodePeers implements AutoCloseable
 {
-    /** Has the id and the name of every node that this one has known. Epochs contain the id, so it must never be reused. */
-    private static final String FILE = "node-names";
-
     private final Replication replication;
     private final NodeStreams streams;
     private final RepairAgent repairs;
     private final MarketStatus status;
     private final Aeron aeron;
-    private final ErrorHandler errors;
+    private final KnownNodeNames names;
     private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
-    private final Map<Integer, String> formerNames = new TreeMap<>();
     /** The nodes that a failed reload may have added, or left at another address than that in {@link #config}. */
     private final Set<Integer> movingNodeIds = new HashSet<>();
     private NodeConfig config;
@@ -58,33 +46,11 @@ final class NodePeers implements AutoCloseable
         this.repairs = repairs;
         this.status = status;
         this.aeron = aeron;
-        this.errors = errors;
+        names = new KnownNodeNames(errors);
         repairs.inbound(streams.repairsFromOthers());
         config.nodes().values().stream().filter((node) -> node.id() != config.self().id())
             .forEach((node) -> replication.connectRepair(repairs, node.id(), streams::repairs));
-        storeNames();
-    }
-
-    private void storeNames()
-    {
-        final Path file = config.directory().resolve(FILE);
-        config.nodes().values().forEach((node) -> formerNames.put(node.id(), node.name()));
-        try
-        {
-            final String stored = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-            stored.lines().filter((line) -> line.matches("\\d{1,5} \\S+")).map((line) -> line.split(" ", -1))
-                .forEach((fields) -> formerNames.putIfAbsent(Integer.valueOf(fields[0]), fields[1]));
-            final String text = formerNames.entrySet().stream().map((each) -> each.getKey() + " " + each.getValue() + "\n")
-                .collect(Collectors.joining());
-            if (!text.equals(stored))
-            {
-                DurableFiles.replace(file, ".new", text.getBytes(StandardCharsets.ISO_8859_1));
-            }
-        }
-        catch (final IOException ex)
-        {
-            errors.onError(new Notice(file + " cannot be updated, so a reload may not notice a reused node id: " + ex));
-        }
+        names.store(config);
     }
 
     /** Publishes the client addresses of the nodes, so that clients know them by the time they discover this node. */
@@ -105,15 +71,7 @@ final class NodePeers implements AutoCloseable
     /** Throws {@link ConfigException} if the nodes of a configuration cannot replace the current ones. */
     void check(final NodeConfig next)
     {
-        for (final NodeAddress node : next.nodes().values())
-        {
-            if (!node.name().equals(formerNames.getOrDefault(node.id(), node.name())))
-            {
-                throw new ConfigException("belay.node." + node.name() + ".id=" + node.id() + " was the id of node " +
-                    formerNames.get(node.id()) + ", and an id is never reused: choose another");
-            }
-        }
-
+        names.check(next);
         for (final NodeAddress node : removedBy(next))
         {
             replication.findMarketOf(node.id()).orTimeout(10, TimeUnit.SECONDS).join().ifPresent((market) ->
@@ -150,7 +108,7 @@ final class NodePeers implements AutoCloseable
         movingNodeIds.forEach(replication::removeNode);
         movingNodeIds.clear();
         config = next;
-        storeNames();
+        names.store(config);
         publishClientAddresses();
     }
 
