@@ -78,6 +78,15 @@
     </dependency>
     <dependency>
       <groupId>io.belay</groupId>
+      <artifactId>belay-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
+      <artifactId>belay-node</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>io.belay</groupId>
       <artifactId>belay-journal</artifactId>
       <type>test-jar</type>
     </dependency>

@@ -50,7 +50,7 @@ final class Architecture
             "files", "kv", "redis", "runner", "coordination", "node"),
         new Component(
             "simulator", "bench/simulator", "wire", "journal", "transfer", "transport", "clock", "client", "replication",
-            "fanout", "files", "kv", "runner", "coordination"),
+            "fanout", "files", "kv", "runner", "coordination", "node"),
         new Component(
             "crash", "bench/crash", "wire", "journal", "transport", "clock", "client", "kv", "coordination", "node", "cli",
             "bench"),

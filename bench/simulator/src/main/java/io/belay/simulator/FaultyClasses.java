@@ -38,6 +38,7 @@ import io.belay.files.cold.ColdMarketWriter;
 import io.belay.journal.Journal;
 import io.belay.kv.BelayStore;
 import io.belay.kv.state.Applier;
+import io.belay.node.NodeConfig;
 import io.belay.replication.OwnerAgent;
 import io.belay.runner.Replica;
 import io.belay.transfer.FileReceiver;
@@ -53,7 +54,8 @@ final class FaultyClasses extends ClassLoader
 {
     private static final Pattern MODULE = Pattern.compile("io\\.belay\\.\\w+\\.");
     private static final String SIMULATOR = "io.belay.simulator.";
-    /** For each module, the modules that depend on it. The simulator depends on all of them and is not listed. */
+    private static final String NODE = "io.belay.node.";
+    /** For each module, the modules that depend on it. The simulator and the node depend on all of them and are not listed. */
     private static final Map<String, List<String>> USERS = Map.of(
         "io.belay.journal.",
         List.of("io.belay.replication.", "io.belay.fanout.", "io.belay.files.", "io.belay.kv.", "io.belay.coordination.",
@@ -61,10 +63,11 @@ final class FaultyClasses extends ClassLoader
         "io.belay.fanout.", List.of("io.belay.files.", "io.belay.kv.", "io.belay.runner."),
         "io.belay.client.", List.of("io.belay.kv.", "io.belay.runner."),
         "io.belay.replication.", List.of("io.belay.coordination."));
-    /** One class from each library that only the journal uses. */
-    private static final List<String> OF_THE_JOURNAL = List.of(
+    /** One class from each library and module that the simulator may not import. */
+    private static final List<String> NOT_IMPORTED = List.of(
         "net.openhft.chronicle.queue.ChronicleQueue", "net.openhft.chronicle.wire.DocumentContext",
-        "net.openhft.chronicle.bytes.Bytes", "net.openhft.chronicle.core.Jvm");
+        "net.openhft.chronicle.bytes.Bytes", "net.openhft.chronicle.core.Jvm", "io.belay.wake.Sleeper",
+        "io.belay.driver.DriverSetting");
 
     private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
     /** Shared by all faults, so that the JDK and the libraries are read only once. */
@@ -73,7 +76,7 @@ final class FaultyClasses extends ClassLoader
 
     private final Map<String, byte[]> faulty = new HashMap<>();
     /** Modules that this loader reloads. The others come from the parent, so they are loaded and JIT-compiled only once. */
-    private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR));
+    private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR, NODE));
 
     /**
      * @param root           root directory of the repository.
@@ -148,12 +151,12 @@ final class FaultyClasses extends ClassLoader
         for (final Class<?> type : List.of(
             OwnerAgent.class, Journal.class, FileReceiver.class, OutboundStream.class, HybridLogicalClock.class, Entry.class,
             BelayClient.class, CommittedFrames.class, CoordinationState.class, ColdMarketWriter.class, BelayStore.class,
-            Applier.class, Replica.class, CallGuard.class, DirectBuffer.class))
+            Applier.class, Replica.class, NodeConfig.class, CallGuard.class, DirectBuffer.class))
         {
             locations.add(locationOf(type));
         }
 
-        for (final String name : OF_THE_JOURNAL)
+        for (final String name : NOT_IMPORTED)
         {
             try
             {

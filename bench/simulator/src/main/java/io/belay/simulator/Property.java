@@ -152,12 +152,17 @@ enum Property
     PLACED("the record fixes a market's first placement"),
     /** The last txid that a close reports is committed, and no later one ever is. */
     FINAL("a closed market never grows"),
-    /** Only an operator deletes a market, after it is closed and, unless forced, once no reader or follower needs it. */
+    /**
+     * Only an operator deletes a market, after it is closed, if no service uses it and, unless forced, once no reader, follower
+     * or backup needs it.
+     */
     NEEDED("no market is deleted while it is needed"),
-    /** A node that has stored a tombstone never starts that market, even if it is configured. */
+    /** A node that has stored a tombstone never starts that market, even if it is configured. Nor does a rebuild. */
     GONE("a deleted market stays deleted"),
     /** Once all faults are healed, all nodes have the same list and run its markets, and repeated commands succeed. */
     AGREED("market lists agree once faults are healed"),
+    /** A reload applies a valid file, and nothing of any other. It never gives a node id to a second name. */
+    RELOADED("only a valid file is reloaded"),
     /** No agent reaches an impossible state. */
     SANE("no agent reaches an impossible state"),
     /** No {@code assert} statement of the product fails. */

@@ -1,7 +1,5 @@
 package io.belay.simulator;
 
-import java.util.function.Consumer;
-
 /**
  * Scripted counterexamples to replication rules, for situations that random runs rarely reach. Each scenario satisfies every
  * property as long as the product follows its rule.
@@ -272,19 +270,29 @@ enum Scenario
     /** NEEDED: a named reader beside the standby is behind. */
     MARKET_DELETED_BEFORE_A_READER(Mix.MARKETS, (script) -> script.markets().deleteBeforeAReader()),
     /** NEEDED: a follower lacks the last frame. */
-    MARKET_DELETED_BEFORE_A_FOLLOWER(Mix.MARKETS_FOLLOWERS, (script) -> script.markets().deleteBeforeAFollower());
+    MARKET_DELETED_BEFORE_A_FOLLOWER(Mix.MARKETS_FOLLOWERS, (script) -> script.markets().deleteBeforeAFollower()),
+    /** NEEDED: the backup lacks the last frame. */
+    MARKET_DELETED_BEFORE_ITS_BACKUP(Mix.MARKETS, (script) -> script.marketUse().deleteBeforeTheBackup()),
+    /** NEEDED: a key-value store, file distribution and a state machine use the markets. */
+    MARKET_DELETED_UNDER_A_SERVICE(Mix.MARKETS, (script) -> script.settings().deleteTheMarketsOfServices()),
+    /** GONE: the cold tier still has the entries of two deleted markets, and the settings still list one of them. */
+    MARKET_DELETED_BEFORE_A_REBUILD(Mix.MARKETS, (script) -> script.marketUse().rebuildAfterADeletion()),
+    /** S17: a market has its first frames before a reader of all markets learns of it, as in apache/pulsar#7157. */
+    MARKET_CREATED_BESIDE_A_READER(Mix.MARKETS, (script) -> script.marketUse().createBesideAReader()),
+    /** RELOADED: a file that adds a market is invalid, is cut off, or reuses a node id. */
+    RELOAD_OF_INVALID_FILES(Mix.MARKETS, (script) -> script.settings().reloadInvalidFiles());
 
     private final Mix mix;
     @SuppressWarnings("ImmutableEnumChecker") // A stateless reference to a method of SimScript.
-    private final Consumer<SimScript> play;
+    private final SimScript.Steps play;
 
     /** Creates a scenario with two nodes, since a third node would replace a dead owner. */
-    Scenario(final Consumer<SimScript> play)
+    Scenario(final SimScript.Steps play)
     {
         this(Mix.CHANGES, play);
     }
 
-    Scenario(final Mix mix, final Consumer<SimScript> play)
+    Scenario(final Mix mix, final SimScript.Steps play)
     {
         this.mix = mix;
         this.play = play;

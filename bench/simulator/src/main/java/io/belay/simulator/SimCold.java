@@ -10,16 +10,21 @@ import java.util.TreeMap;
 
 import io.belay.fanout.CommittedFrames;
 import io.belay.fanout.ReaderException;
+import io.belay.files.cold.CheckResult;
 import io.belay.files.cold.ColdConfig;
 import io.belay.files.cold.ColdMarketWriter;
 import io.belay.files.cold.ColdTarget;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.files.cold.MarketCheck;
 import io.belay.files.cold.MarketHistoryFixture;
+import io.belay.files.cold.MarketListing;
 import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.MemorySnapshots;
 import io.belay.files.cold.MemorySpool;
 import io.belay.files.cold.MemoryStore;
 import io.belay.files.cold.RebuildGoal;
+import io.belay.files.cold.RecoveryPoint;
+import io.belay.files.cold.UploadProgress;
 import io.belay.files.segment.CorruptObjectException;
 import io.belay.files.segment.ObjectName;
 import io.belay.files.store.RateLimiter;
@@ -54,10 +59,31 @@ final class SimCold
 
     SimCold(final SimWorld world)
     {
+        this(world, world.markets());
+    }
+
+    SimCold(final SimWorld world, final List<MarketDefinition> markets)
+    {
         this.world = world;
         random = world.random();
-        world.nodes().forEach((node) -> world.markets().forEach((market) -> writers.add(new Writer(node, market))));
+        world.nodes().forEach((node) -> markets.forEach((market) -> writers.add(new Writer(node, market))));
         store.failWhen(this::onCall);
+    }
+
+    MemoryStore store()
+    {
+        return store;
+    }
+
+    /** Returns the recovery point that a running writer reports after a check. */
+    RecoveryPoint recoveryPoint(final SimNode node, final MarketDefinition market) throws IOException
+    {
+        final UploadProgress progress = writers.stream().filter((writer) -> writer.node == node && writer.market.equals(market))
+            .findFirst().orElseThrow().cold.progress();
+        final MarketCheck check =
+            MarketCheck.of(store, market.marketId(), MarketListing.of(store, market.marketId()), MarketCheck.ObjectVerifier.NONE);
+
+        return CheckResult.of(check, progress, progress::nodeEpoch).with(progress);
     }
 
     private boolean onCall()

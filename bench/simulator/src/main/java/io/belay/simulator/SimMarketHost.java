@@ -2,6 +2,7 @@ package io.belay.simulator;
 
 import io.belay.journal.internal.markets.MarketList;
 import io.belay.journal.internal.markets.MarketRecord;
+import io.belay.node.internal.BackupNeeds;
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.Replication;
 import io.belay.replication.internal.markets.MarketCommands;
@@ -32,6 +33,8 @@ final class SimMarketHost implements MarketHost
     Mishap mishap = Mishap.NONE;
     /** The process dies when this many further polls have run a task; 0 for never. */
     int pollsUntilDeath;
+    /** Null if the node has no cold tier. */
+    BackupNeeds backup;
 
     private final SimWorld world;
     private final SimNode node;
@@ -86,6 +89,13 @@ final class SimMarketHost implements MarketHost
             node.owned.put(marketId, views.owner());
             node.replicas.put(marketId, views.replica());
         });
+    }
+
+    /** Starts the markets that a reload has added. */
+    void startConfigured()
+    {
+        list.hostedNames(world.marketList().configuredNames()).keySet().stream().filter((id) -> !startedIds.contains(id))
+            .forEach(this::start);
     }
 
     void stall(final TaskQueue queue, final long durationNs)
@@ -225,6 +235,11 @@ final class SimMarketHost implements MarketHost
     @Override
     public String describeUse(final Map<Long, Long> lastTxids, final boolean isOwner)
     {
-        return lastTxids.keySet().stream().anyMatch(node.disk.neededMarketIds::contains) ? "a named reader is behind" : null;
+        if (lastTxids.keySet().stream().anyMatch(node.disk.neededMarketIds::contains))
+        {
+            return "a named reader is behind";
+        }
+
+        return null != backup && isOwner ? backup.refusal(lastTxids, world::marketName) : null;
     }
 }

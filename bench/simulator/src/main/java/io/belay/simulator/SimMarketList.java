@@ -53,7 +53,7 @@ final class SimMarketList
     {
         this.world = world;
         checks = new SimMarketChecks(world);
-        configuredNames = world.markets().stream().map(MarketDefinition::name).toList();
+        configuredNames = new ArrayList<>(world.markets().stream().map(MarketDefinition::name).toList());
         for (int i = 0; i < CREATED_MAX; i++)
         {
             // With three nodes, the second market has a minimum W of 2, and the third has a spare instead of a follower.
@@ -69,6 +69,15 @@ final class SimMarketList
     List<String> configuredNames()
     {
         return configuredNames;
+    }
+
+    /** Adds a market to the settings of all nodes, unless it is there. */
+    void configure(final String name)
+    {
+        if (!configuredNames.contains(name))
+        {
+            configuredNames.add(name);
+        }
     }
 
     void editDefaults(final SimNode node, final SimNode owner, final SimNode standby)

@@ -219,7 +219,12 @@ final class SimMarketScript
 
     private SimAppend append(final SimNode node)
     {
-        final SimAppend append = connect(node).append(marketId);
+        return append(node, configured);
+    }
+
+    private SimAppend append(final SimNode node, final MarketDefinition market)
+    {
+        final SimAppend append = connect(node).append(market.marketId());
         rounds();
 
         return append;
@@ -227,7 +232,12 @@ final class SimMarketScript
 
     private SimAppend requireAppend(final SimNode node)
     {
-        final SimAppend append = append(node);
+        return requireAppend(node, configured);
+    }
+
+    SimAppend requireAppend(final SimNode node, final MarketDefinition market)
+    {
+        final SimAppend append = append(node, market);
         Property.ALIVE.check(append.isDurable(), append::toString);
 
         return append;

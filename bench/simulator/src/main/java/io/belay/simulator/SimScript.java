@@ -1,5 +1,7 @@
 package io.belay.simulator;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,6 +26,12 @@ final class SimScript
     private final MarketDefinition market;
     private final long marketId;
 
+    /** The steps of a scenario. Some use real files. */
+    interface Steps
+    {
+        void accept(SimScript script) throws IOException;
+    }
+
     SimScript(final SimWorld world)
     {
         this.world = world;
@@ -34,7 +42,7 @@ final class SimScript
     }
 
     /** Runs the steps once the market is live and has some frames. */
-    void play(final Consumer<SimScript> steps)
+    void play(final Steps steps)
     {
         world.becomeLossy();
         world.nodes().forEach(SimNode::start);
@@ -45,15 +53,27 @@ final class SimScript
         if (null != world.shardedStore())
         {
             world.shardedStore().startForScenario();
-            steps.accept(this);
+            run(steps);
             world.shardedStore().heal();
             return;
         }
 
         settle();
         append(alpha, 8);
-        steps.accept(this);
+        run(steps);
         settle();
+    }
+
+    private void run(final Steps steps)
+    {
+        try
+        {
+            steps.accept(this);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     /** Returns the steps of the scenarios about read leases. */
@@ -72,6 +92,18 @@ final class SimScript
     SimMarketScript markets()
     {
         return new SimMarketScript(world);
+    }
+
+    /** Returns the steps of the scenarios about the readers and the backup of changing markets. */
+    SimMarketUseScript marketUse()
+    {
+        return new SimMarketUseScript(world);
+    }
+
+    /** Returns the steps of the scenarios about configuration files. */
+    SimSettingsScript settings()
+    {
+        return new SimSettingsScript(world);
     }
 
     /** Returns the steps of the scenarios about the site commands. */

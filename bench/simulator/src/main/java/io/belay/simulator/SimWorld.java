@@ -223,6 +223,12 @@ final class SimWorld implements AutoCloseable
         return mix.storesSnapshots() ? tempDirectory.next() : null;
     }
 
+    /** Returns an empty directory, which is deleted when the run ends. */
+    Path newDirectory()
+    {
+        return tempDirectory.next();
+    }
+
     /** Returns the errors that agents have reported. */
     List<String> errors()
     {

@@ -20,7 +20,8 @@ final class Sources
         MARKER_DIRECTORY, Path.of("engine", "client", "src", "main", "java"), Path.of("engine", "fanout", "src", "main", "java"),
         Path.of("engine", "coordination", "src", "main", "java"), Path.of("journal", "src", "main", "java"),
         Path.of("engine", "files", "src", "main", "java"), Path.of("engine", "kv", "client", "src", "main", "java"),
-        Path.of("engine", "kv", "store", "src", "main", "java"), Path.of("engine", "runner", "src", "main", "java"));
+        Path.of("engine", "kv", "store", "src", "main", "java"), Path.of("engine", "runner", "src", "main", "java"),
+        Path.of("engine", "node", "src", "main", "java"));
     private static final Map<Path, List<Path>> FILES_BY_ROOT = new HashMap<>();
 
     private Sources()
