@@ -232,7 +232,7 @@ public final class CoordinationState
         for (final MarketRemovalDecoder.MarketsDecoder market : removal.markets())
         {
             final DegradedPermit permit = permits.get(market.marketId());
-            if (null == permit || permit.replicaSet().mayBeRemovedBy(journalId))
+            if (null == permit || mayRemove(permit, journalId))
             {
                 permits.remove(market.marketId());
                 files.removeMarket(market.marketId());
@@ -240,6 +240,16 @@ public final class CoordinationState
         }
 
         return new MarketRemovedEncoder().wrapAndApplyHeader(response, 0, headerEncoder).correlationId(correlationId).limit();
+    }
+
+    /**
+     * A record on which a permit depends is removed only by a replica, because any other journal may be from another cluster with
+     * a market of the same name. Any node removes what a late report has left, because its sender's disk may have been replaced.
+     */
+    private static boolean mayRemove(final DegradedPermit permit, final long journalId)
+    {
+        return permit.replicaSet().containsJournal(journalId) ||
+            (!permit.replicaSet().isReportedByBoth() && 0 == permit.journalId());
     }
 
     private void onApplied(final MemberAppliedDecoder applied)

@@ -141,7 +141,7 @@ public final class CoordinatorArbiter implements Arbiter, Agent
      * Makes the coordinators and this arbiter forget a deleted market. Call this once the agents have dropped the market, and
      * again at each start if it is recent, because the command may have been lost. Thread-safe, and does not block.
      *
-     * @param journalId the node's journal. The coordinators keep a market of which it is no replica.
+     * @param journalId the node's journal. Only a replica's can remove a market that can fail over.
      */
     public void forgetMarket(final long marketId, final long journalId)
     {

@@ -86,13 +86,9 @@ public record ReportedReplicaSet(long epoch, ReportedReplica owner, ReportedRepl
         return nodeId == owner.nodeId || nodeId == standby.nodeId;
     }
 
-    /**
-     * Returns whether a journal's word is enough that the market is deleted. Any other than a replica may be from another cluster
-     * with a market of the same name. A set that neither replica has reported is the late report of a former one.
-     */
-    boolean mayBeRemovedBy(final long journalId)
+    boolean containsJournal(final long journalId)
     {
-        return journalId == owner.journalId || journalId == standby.journalId || (!owner.hasReported && !standby.hasReported);
+        return journalId == owner.journalId || journalId == standby.journalId;
     }
 
     boolean includes(final ReportedReplicaSet reported)

@@ -63,9 +63,9 @@ class MarketRemovalTest
     }
 
     @Test
-    void shouldLetAFormerReplicaTakeBackItsLateReport()
+    void shouldLetAnyNodeRemoveTheLateReportOfOneReplica()
     {
-        owner.releasePermit(1, 73, CHAIN);
+        standby.releasePermit(1, 72, CHAIN);
         run(50);
         assertEquals(Set.of("M1"), group.state.permits().keySet());
 
