@@ -264,9 +264,12 @@ class SecondSiteTest
         cluster.node(GAMMA).awaitOwner(BTC, 1);
         assertEquals(11, append(GAMMA, 1));
 
+        start(ALPHA, BETA);
+        final Supplier<String> status = () -> belay("cluster", "status", "--config", cluster.file(GAMMA)).out();
+        Await.until("the status does not say that the standby is catching up",
+            () -> status.get().replaceAll("\\s+", " ").contains("(W=1) on gamma because standby alpha has entries"), status::get);
         for (final String node : List.of(ALPHA, BETA))
         {
-            start(node);
             expect(1, "market BTC-USD txids 11 to 12", at(node, "rejoin"));
             final CommandRun export = belay("export", cluster.directoryOf(node), "--market", BTC, "--from", "txid:11");
             assertEquals(3, export.out().lines().count(), export::toString);

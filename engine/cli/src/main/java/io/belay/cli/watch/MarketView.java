@@ -56,11 +56,15 @@ public record MarketView(
                 "'belay status', and stop the wrong node");
         }
 
+        final boolean hasDiverged = rows.containsKey(standby) && "DIVERGED".equals(rows.get(standby).state());
+        final String until = hasDiverged ?
+            " because standby " + other + " has entries that the owner lacks: see 'belay rejoin' there" :
+            " until " + other + " has caught up";
         if (!acceptsAppends(row))
         {
             return new MarketView(name, owner, standby, row.state().replaceFirst("(OPENING)_.*|ESTABLISHING", "OPENING"), row, "",
-                ClusterHealth.DOWN, "not accepting appends" + (row.isBelowMinimumW() ? " at W=1, below w.min," : "") +
-                    " until " + other + " has caught up: start that node if it is down, or check 'belay status' of " + owner);
+                ClusterHealth.DOWN, "not accepting appends" + (row.isBelowMinimumW() ? " at W=1, below w.min," : "") + until +
+                    (hasDiverged ? "" : ": start that node if it is down") + ", or check 'belay status' of " + owner);
         }
 
         if (owners.size() > 1 && acceptsAppends(owners.get(1).getValue()) && 1 == row.w() && 1 == owners.get(1).getValue().w())
@@ -80,8 +84,7 @@ public record MarketView(
 
         return row.isShortOfDisks() ?
             new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.AT_RISK,
-            "running degraded (W=1) on " + owner +
-                (standby.isEmpty() ? ": add a standby with 'belay assign'" : " until " + standby + " has caught up")) :
+            "running degraded (W=1) on " + owner + (standby.isEmpty() ? ": add a standby with 'belay assign'" : until)) :
             new MarketView(name, owner, standby, row.state(), row, nextFailureEffect, ClusterHealth.WELL, "");
     }
 
