@@ -88,7 +88,7 @@ class ConfigReloadTest
     }
 
     @Test
-    void shouldRefuseMarketsThatDoNotFitOrWereDeletedAndAnotherPolicyForARunningOne()
+    void shouldRefuseMarketsThatDoNotFitOrWereDeletedAndKeepTheSettingsOfACreatedOne()
     {
         cluster.with("belay.markets.max", "3").startNodes();
         final Operator operator = cluster.connect(ALPHA).operator();
@@ -102,7 +102,8 @@ class ConfigReloadTest
         assertRefused("a name is never reused");
 
         cluster.with("belay.markets", BTC).with("belay.market.OPT-2*.snapshots", "NONE");
-        assertRefused("the running market 'OPT-2' would get another");
+        assertEquals(List.of("belay.market.OPT-2*.snapshots (it applies to an existing market)"),
+            cluster.alpha().node().reload(false).needsRestart());
     }
 
     @Test
