@@ -25,7 +25,8 @@ import java.util.concurrent.Callable;
             "unless the whole configuration is valid. Run it on each machine.",
         "",
         "It adds markets, nodes, followers and spare shards, removes nodes, and changes retention and the addresses of other " +
-            "nodes. It names each change that needs a restart. A market or setting that is missing from the file is kept."},
+            "nodes. It names each change that needs a restart. A market or setting that is missing from the file is kept, but " +
+            "a missing node is removed unless a market needs it."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the changes were applied, except those that need a restart",

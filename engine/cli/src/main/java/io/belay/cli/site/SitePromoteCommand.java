@@ -102,7 +102,8 @@ public final class SitePromoteCommand implements Callable<Integer>
             {
                 options.printResult("check the site promotion", check);
                 note("Frames after each endTxid would be lost, even if they were acknowledged. Some may have been appended " +
-                    "before lastTime, because timestamps run ahead after a change of owner. Make sure that the other site " +
+                    "before lastTime, because timestamps run ahead after a change of owner. A market that was created, closed " +
+                    "or deleted after the last contact is missing here, or still open. Make sure that the other site " +
                     "is down, stop the clients of sharded stores, and repeat the command with --accept-loss.");
                 return ExitCodes.NEGATIVE;
             }

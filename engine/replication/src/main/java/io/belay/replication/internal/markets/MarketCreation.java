@@ -34,7 +34,8 @@ final class MarketCreation extends MarketChange
         }
 
         return !isNew(market) || service.self.nodeId() == market.ownerNodeId() ? null :
-            "only its configured owner creates it; run the command at node '" + directory.nodeName(market.ownerNodeId()) + "'";
+            "only its configured owner creates it; run the command at node '" + directory.nodeName(market.ownerNodeId()) +
+            "', or configure another owner on every machine and run 'belay config reload'";
     }
 
     @Override
