@@ -10,10 +10,9 @@ import io.belay.transport.RemoteNode;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -28,7 +27,7 @@ final class NodePeers implements AutoCloseable
     private final KnownNodeNames names;
     private final Map<NodeAddress, AutoCloseable> clientAddresses = new ConcurrentHashMap<>();
     /** The nodes that a failed reload may have added, or left at another address than that in {@link #config}. */
-    private final Set<Integer> movingNodeIds = new HashSet<>();
+    private final Map<Integer, NodeAddress> movingNodes = new TreeMap<>();
     private NodeConfig config;
 
     NodePeers(
@@ -84,7 +83,11 @@ final class NodePeers implements AutoCloseable
 
     private List<NodeAddress> removedBy(final NodeConfig next)
     {
-        return config.nodes().values().stream().filter((node) -> !next.nodes().containsKey(node.name())).toList();
+        final Map<Integer, NodeAddress> removed = new TreeMap<>(movingNodes);
+        config.nodes().values().forEach((node) -> removed.put(node.id(), node));
+        next.nodes().values().forEach((node) -> removed.remove(node.id()));
+
+        return List.copyOf(removed.values());
     }
 
     void apply(final NodeConfig next)
@@ -95,18 +98,16 @@ final class NodePeers implements AutoCloseable
         for (final NodeAddress node : next.nodes().values())
         {
             final NodeAddress old = config.nodes().get(node.name());
-            if (null == old || !old.endpoint().equals(node.endpoint()) || movingNodeIds.contains(node.id()))
+            if (null == old || !old.endpoint().equals(node.endpoint()) || movingNodes.containsKey(node.id()))
             {
-                movingNodeIds.add(node.id());
+                movingNodes.put(node.id(), node);
                 replication.connectNode(node.id(), node.name(), node.site());
                 replication.connectRepair(repairs, node.id(), streams::repairs);
                 replication.tasks().journal().execute(() -> status.ownerLiveness.add(node.id(), node.name()));
             }
         }
-        removedBy(next).forEach((node) -> movingNodeIds.add(node.id()));
-        next.nodes().values().forEach((node) -> movingNodeIds.remove(node.id()));
-        movingNodeIds.forEach(replication::removeNode);
-        movingNodeIds.clear();
+        removedBy(next).forEach((node) -> replication.removeNode(node.id()));
+        movingNodes.clear();
         config = next;
         names.store(config);
         publishClientAddresses();

@@ -58,7 +58,11 @@ public final class PeerNodes
     void remove(final int nodeId)
     {
         names.remove(nodeId);
-        removed.put(nodeId, publishers.remove(nodeId));
+        final PeerPublisher publisher = publishers.remove(nodeId);
+        if (null != publisher) // A reload may have failed before it opened the stream.
+        {
+            removed.put(nodeId, publisher);
+        }
         restartInquiry.onResponse(nodeId);
         onPeersChanged();
     }
