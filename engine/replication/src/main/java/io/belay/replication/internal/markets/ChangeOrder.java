@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * The market that each change was about, as its index in the market list. Consecutive indexes are stored as one range, so the
- * list that a process starts with takes no space, and neither does the size of a command. Not thread-safe.
+ * tombstones that a process starts with take no space, and neither does the size of a command. Not thread-safe.
  */
 final class ChangeOrder
 {
@@ -13,12 +13,6 @@ final class ChangeOrder
     private int[] firstIndexes = new int[1];
     private int rangeCount = 1;
     private int count;
-
-    /** Begins with one change for each market of a list. */
-    ChangeOrder(final int marketCount)
-    {
-        count = marketCount;
-    }
 
     int count()
     {

@@ -6,6 +6,7 @@ import io.belay.replication.internal.tasks.AgentTasks;
 import org.agrona.collections.Long2LongHashMap;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ final class MarketListStore
     private final MarketHost host;
     private final AgentTasks tasks;
     private final OwnerDirectory directory;
-    private final ChangeOrder order;
+    private final ChangeOrder order = new ChangeOrder();
     private final Long2LongHashMap countsByMarket = new Long2LongHashMap(0);
     private volatile Version version;
 
@@ -38,8 +39,14 @@ final class MarketListStore
         this.host = host;
         this.tasks = tasks;
         this.directory = directory;
-        order = new ChangeOrder(list.size());
-        list.markets().forEach((market) -> countsByMarket.put(market.marketId(), list.indexOf(market.marketId()) + 1));
+        // The tombstones come last, so that an emptied standby need not wait for them.
+        final BitSet numbered = new BitSet();
+        for (final MarketRecord market : list.markets())
+        {
+            number(market.marketId());
+            numbered.set(list.indexOf(market.marketId()));
+        }
+        IntStream.range(0, list.size()).filter((index) -> !numbered.get(index)).forEach(order::add);
         version = new Version(order.count(), list.digest());
     }
 

@@ -13,12 +13,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class ChangeOrderTest
 {
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 50})
-    void shouldReturnTheIndexOfEveryChange(final int marketCount)
+    @ValueSource(ints = {1, 2, 3})
+    void shouldReturnTheIndexOfEveryChange(final int seed)
     {
-        final Random random = new Random(marketCount);
-        final ChangeOrder order = new ChangeOrder(marketCount);
-        final List<Integer> expected = new ArrayList<>(IntStream.range(0, marketCount).boxed().toList());
+        final Random random = new Random(seed);
+        final ChangeOrder order = new ChangeOrder();
+        final List<Integer> expected = new ArrayList<>();
         for (int command = 0; command < 500; command++)
         {
             final int first = random.nextInt(10);
