@@ -1,5 +1,6 @@
 package io.belay.simulator;
 
+import io.belay.coordination.DegradedPermit;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.replication.MarketDefinition;
 import io.belay.sbe.client.Command;
@@ -217,10 +218,20 @@ final class SimMarketActs
         checkAgreed();
         if (world.mix().isArbitrated())
         {
-            world.passUntil(SETTLE_BEATS_MAX, () -> world.coordinators().state().permits().isEmpty());
-            Property.AGREED.check(world.coordinators().state().permits().isEmpty(),
-                () -> "the coordinators still have " + world.coordinators().state().permits());
+            world.passUntil(SETTLE_BEATS_MAX, () -> removableRecords().isEmpty());
+            Property.AGREED.check(removableRecords().isEmpty(), () -> "the coordinators still have " + removableRecords());
         }
+    }
+
+    /** Returns the coordinators' records, except those that only a replica may remove and whose disks have all been replaced. */
+    private List<DegradedPermit> removableRecords()
+    {
+        final List<Long> journalIds = world.nodes().stream().map((node) -> node.disk.journal().journalId()).toList();
+
+        return world.coordinators().state().permits().values().stream().filter((permit) ->
+            (!permit.replicaSet().isReportedByBoth() && 0 == permit.journalId()) ||
+            journalIds.contains(permit.replicaSet().owner().journalId()) ||
+            journalIds.contains(permit.replicaSet().standby().journalId())).toList();
     }
 
     void checkAgreed()
