@@ -26,7 +26,7 @@ import java.util.concurrent.Callable;
         "",
         "It adds markets, nodes, followers and spare shards, removes nodes, and changes retention and the addresses of other " +
             "nodes. It names each change that needs a restart. A market or setting that is missing from the file is kept, but " +
-            "a missing node is removed unless a market needs it."},
+            "a missing node is removed."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:the changes were applied, except those that need a restart",

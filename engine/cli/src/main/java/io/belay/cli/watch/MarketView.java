@@ -57,8 +57,8 @@ public record MarketView(
         }
 
         final boolean hasDiverged = rows.containsKey(standby) && "DIVERGED".equals(rows.get(standby).state());
-        final String until = hasDiverged ?
-            " because standby " + other + " has entries that the owner lacks: see 'belay rejoin' there" :
+        final String remedy = row.hasFollowers() ? "'belay rejoin' there" : "runbooks/diverged-logs.md in the manual";
+        final String until = hasDiverged ? " because standby " + other + " has entries that the owner lacks: see " + remedy :
             " until " + other + " has caught up";
         if (!acceptsAppends(row))
         {
