@@ -164,6 +164,11 @@ final class Monitor implements AutoCloseable
     /** Waits until the site has been healthy for some seconds, in which every workload has made progress. */
     void awaitRecovery() throws IOException, InterruptedException
     {
+        awaitRecovery(HEALTHY_SECONDS);
+    }
+
+    void awaitRecovery(final int healthySeconds) throws IOException, InterruptedException
+    {
         final AtomicReference<Sample> lastUnhealthy = new AtomicReference<>(latest);
         final double start = timeline.now();
         // Three machines with all services saturate a few cores. A JVM then needs up to 80 s to start.
@@ -180,7 +185,7 @@ final class Monitor implements AutoCloseable
                 }
             }
 
-            return sample.time() - lastUnhealthy.get().time() >= HEALTHY_SECONDS && stalledWorkloads().isEmpty();
+            return sample.time() - lastUnhealthy.get().time() >= healthySeconds && stalledWorkloads().isEmpty();
         }, () -> "the site has not recovered: " + latest.healthText() + "; the stalled workloads are " + stalledWorkloads());
         timeline.log("test", "the site has recovered after " + (int)(timeline.now() - start) + " s");
     }

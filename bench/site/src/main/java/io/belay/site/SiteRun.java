@@ -25,6 +25,8 @@ final class SiteRun
     private static final int WARM_UP_SECONDS = 300;
     private static final int QUIET_SECONDS_MIN = 30;
     private static final int ALL_EVENTS_SECONDS = 1800;
+    /** The status calls a backup old after this time, so until then it can still show a delay that an event has caused. */
+    private static final int BACKUP_OLD_SECONDS = 3 * SiteSetup.BACKUP_INTERVAL_SECONDS + 10;
     private static final long READER_TIMEOUT_MS = 30_000;
 
     private final SiteCommand.Plan plan;
@@ -246,6 +248,11 @@ final class SiteRun
 
     private void runWithoutEvents(final long seconds) throws IOException, InterruptedException
     {
+        if (null != followers)
+        {
+            monitor.awaitRecovery(BACKUP_OLD_SECONDS);
+        }
+
         timeline.begin("no-events", "only the load, for " + seconds + " s");
         Wait.require(() -> !monitor.latest().hasAlert(), () -> monitor.latest().healthText());
         final double start = timeline.now();
