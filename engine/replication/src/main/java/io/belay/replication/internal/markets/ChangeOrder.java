@@ -19,6 +19,11 @@ final class ChangeOrder
         return count;
     }
 
+    int rangeCount()
+    {
+        return rangeCount;
+    }
+
     void add(final int index)
     {
         if (index != indexOf(count))

@@ -1,5 +1,6 @@
 package io.belay.replication.internal.markets;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,6 +13,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ChangeOrderTest
 {
+    @Test
+    void shouldStoreEachCommandAsOneRange()
+    {
+        final ChangeOrder order = new ChangeOrder();
+        for (int command = 0; command < 3; command++)
+        {
+            IntStream.range(0, 1_000).forEach(order::add);
+        }
+
+        assertEquals(3, order.rangeCount());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldReturnTheIndexOfEveryChange(final int seed)
