@@ -75,7 +75,7 @@ final class SimMarketHost implements MarketHost
     void startAll()
     {
         LongStream.of(list.ids()).filter(list::isDeleted).forEach(onDeleted);
-        list.hostedNames(world.marketList().configuredNames()).keySet().forEach(this::start);
+        startConfigured();
     }
 
     private void start(final long marketId)
@@ -91,7 +91,7 @@ final class SimMarketHost implements MarketHost
         });
     }
 
-    /** Starts the markets that a reload has added. */
+    /** Starts the configured and created markets that do not run yet. */
     void startConfigured()
     {
         list.hostedNames(world.marketList().configuredNames()).keySet().stream().filter((id) -> !startedIds.contains(id))
