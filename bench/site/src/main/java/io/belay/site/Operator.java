@@ -1,6 +1,8 @@
 package io.belay.site;
 
 import io.belay.bench.demo.Transfer;
+import io.belay.journal.Cycle;
+import io.belay.journal.JournalFiles;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -238,14 +240,13 @@ final class Operator
         machine.shell().belay("verify", machine.dataDirectory().toString());
     }
 
-    /** Returns a file that the running node has filled, or null. */
+    /** Returns a sealed file of the running node, or null. A file that was sealed early may have no entries at the offset. */
     private static Path newestSealedFile(final Machine machine) throws IOException
     {
-        try (Stream<Path> files = Files.list(machine.journal().resolve("queue")))
-        {
-            return files.map(Path::toString).filter((name) -> name.endsWith(".summary")).max(Comparator.naturalOrder())
-                .map((name) -> Path.of(name.replaceFirst("summary$", "cq4"))).orElse(null);
-        }
+        return JournalFiles.open(machine.journal()).cycles().stream()
+            .filter((cycle) -> cycle.path().getParent().endsWith("queue"))
+            .filter((cycle) -> null != cycle.summary() && cycle.summary().bytesLength() > DAMAGE_OFFSET)
+            .max(Comparator.comparingLong(Cycle::firstSequence)).map(Cycle::path).orElse(null);
     }
 
     /** The office still reaches all machines, so its clients must find out which of them can serve them. */
