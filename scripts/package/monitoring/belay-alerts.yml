@@ -390,7 +390,7 @@ groups:
         labels:
           severity: ticket
         annotations:
-          summary: "Node {{ $labels.follower }} runs version 0.3 or lacks belay.market.followers, and may ignore w.min."
+          summary: "Node {{ $labels.follower }} runs version 0.3, or lacks the market or its followers; it may ignore w.min."
           runbook: "/usr/share/doc/belay/manual/runbooks/follower-problems.md#a-node-lacks-the-settings"
       # Planned restarts do not count. The threshold allows for the extrapolation of increase().
       - alert: BelayRepeatedSwaps
