@@ -93,14 +93,25 @@ public final class Pipe extends QueuedOutboundStream
 
         void dropHeartbeats()
         {
-            messages.removeIf((message) ->
-                FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0));
+            messages.removeIf(Receiver::isHeartbeat);
         }
 
         void dropAllButHeartbeats()
         {
-            messages.removeIf((message) ->
-                FeatureHeartbeatDecoder.TEMPLATE_ID != Entry.templateId(new UnsafeBuffer(message), 0));
+            messages.removeIf((message) -> !isHeartbeat(message));
+        }
+
+        List<byte[]> takeAllButHeartbeats()
+        {
+            final List<byte[]> taken = messages.stream().filter((message) -> !isHeartbeat(message)).toList();
+            dropAllButHeartbeats();
+
+            return taken;
+        }
+
+        private static boolean isHeartbeat(final byte[] message)
+        {
+            return FeatureHeartbeatDecoder.TEMPLATE_ID == Entry.templateId(new UnsafeBuffer(message), 0);
         }
 
         /** Flips one bit of the last queued message. */

@@ -87,6 +87,7 @@ public final class TestCluster
     public ReplicaView betaView;
     public int clientWindow = CLIENT_WINDOW;
     public int marketWindow = MARKET_WINDOW;
+    public long replicaTimeoutNs = REPLICA_TIMEOUT_NS;
     public long nowNs = 1;
     public long wallAheadMs;
     public long sessionId;
@@ -148,7 +149,7 @@ public final class TestCluster
 
         owner = new OwnerAgent(
             new OwnerConfig(ALPHA, "alpha", FRAME_LENGTH_MAX, clientWindow, marketWindow, HEARTBEAT_NS,
-                REPLICA_TIMEOUT_NS, DISK_TIMEOUT_NS, RETRY_NS),
+                replicaTimeoutNs, DISK_TIMEOUT_NS, RETRY_NS),
             instance,
             () -> nowNs,
             new HybridLogicalClock(() -> nowNs / 1_000_000 + wallAheadMs),

@@ -6,37 +6,52 @@ import io.belay.sbe.client.RefusalCode;
 /**
  * Tracks how long the appends of one market have been blocked by the clock ceiling. That happens when the market was just opened,
  * a renewal is late, or the wall clock has jumped forward.
+ * <p>
+ * A renewal is committed after all earlier entries. Like those entries, a blocked append therefore waits for a slow replica as
+ * long as that replica makes progress.
  */
 final class CeilingWait
 {
-    private static final long TIMEOUT_NS = 1_000_000_000L;
+    private static final long TIMEOUT_MIN_NS = 1_000_000_000L;
     private static final long RESET_AFTER_NS = 100_000_000L;
 
     private final MarketLog log;
-    private long blockedSinceNs;
+    private final long timeoutNs;
+    /** Later commits are no progress, or renewals that each expire before they are committed would block appends for ever. */
+    private long awaitedPosition;
+    private long reachedPosition;
+    private long lastProgressNs;
     private long lastRequestNs;
 
-    CeilingWait(final MarketLog log, final long nowNs)
+    CeilingWait(final MarketLog log, final long replicaTimeoutNs, final long nowNs)
     {
         this.log = log;
+        timeoutNs = Math.max(TIMEOUT_MIN_NS, replicaTimeoutNs);
         lastRequestNs = nowNs - RESET_AFTER_NS;
     }
 
     /**
      * Requests a higher ceiling. Returns {@link RefusalCode#NULL_VAL} if the append should wait, or
-     * {@link RefusalCode#CLOCK_CEILING} once appends have been blocked for too long.
+     * {@link RefusalCode#CLOCK_CEILING} once the wait has made no progress for too long.
      */
     RefusalCode await(final long nowNs)
     {
-        if (nowNs - lastRequestNs > RESET_AFTER_NS)
+        log.awaitCeiling();
+        final boolean isNewWait = nowNs - lastRequestNs > RESET_AFTER_NS;
+        lastRequestNs = nowNs;
+        if (isNewWait)
         {
-            blockedSinceNs = nowNs;
+            awaitedPosition = log.lastPosition();
         }
 
-        lastRequestNs = nowNs;
-        log.awaitCeiling();
+        final long position = Math.min(log.committedPosition(), awaitedPosition);
+        if (isNewWait || position != reachedPosition)
+        {
+            reachedPosition = position;
+            lastProgressNs = nowNs;
+        }
 
-        return nowNs - blockedSinceNs > TIMEOUT_NS ? RefusalCode.CLOCK_CEILING : RefusalCode.NULL_VAL;
+        return nowNs - lastProgressNs > timeoutNs ? RefusalCode.CLOCK_CEILING : RefusalCode.NULL_VAL;
     }
 
     /**

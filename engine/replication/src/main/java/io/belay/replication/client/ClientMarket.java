@@ -25,7 +25,7 @@ public final class ClientMarket
         final BooleanSupplier hasFreeSpace)
     {
         this.market = market;
-        final CeilingWait ceiling = new CeilingWait(log, node.nanoTime());
+        final CeilingWait ceiling = new CeilingWait(log, node.config().replicaTimeoutNs(), node.nanoTime());
         incarnations = new ClientIncarnations(market, log, ceiling, sessions);
         outcomes = new OutcomeSender(market, log, pending, sessions);
         admission = new Admission(market, log, incarnations, outcomes, ceiling, sessions, node.payloadCrc(), hasFreeSpace);

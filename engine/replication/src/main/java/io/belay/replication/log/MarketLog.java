@@ -38,6 +38,7 @@ public final class MarketLog
     private MarketHistory history;
     private long epoch;
     private long committedTxid;
+    private long committedPosition;
     private long epochStartPosition;
     private boolean mustDeclareWindows;
     /**
@@ -400,7 +401,14 @@ public final class MarketLog
                 "position " + position + " is committed, but the last position written is " + history.lastPosition());
         }
 
+        committedPosition = position;
         lease.onCommitted(position);
+    }
+
+    /** Returns the position that was last passed to {@link #onCommitted}. */
+    public long committedPosition()
+    {
+        return committedPosition;
     }
 
     /** Writes a SnapshotMark. Returns false if the caller must retry. */
