@@ -298,7 +298,7 @@ class DatagramSizesTest
 
     /**
      * Appends at the owner, and returns how many frames were durable at W=2 when the condition held. The client resends, because
-     * the owner refuses appends while the renewal of its clock ceiling waits for seconds behind a backlog on a slow link.
+     * the owner refuses appends if a slow link holds up the renewal of its clock ceiling for the whole replica timeout.
      */
     private int append(final int count, final int length, final Predicate<BelayClient> isDone)
     {

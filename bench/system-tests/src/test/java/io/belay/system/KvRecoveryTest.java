@@ -236,7 +236,7 @@ class KvRecoveryTest
         Await.until("the reader sees the new owner's write", () -> "after".equals(reader.applied().get("a").text()));
     }
 
-    /** Without its standby, an owner reaches its clock ceiling within seconds. It refuses a command that arrives after that. */
+    /** Without its standby, an owner reaches its clock ceiling within seconds. A later command waits for a new one. */
     private CommandRun addWhileStandbyIsDown(final BelayStore store)
     {
         store.put("live", "");

@@ -6,8 +6,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** After the clock jumps ahead, no entry gets the new time until a higher ceiling is durable. */
 class ClockCeilingTest
@@ -56,27 +59,43 @@ class ClockCeilingTest
         assertEquals(List.of("1 DURABLE", "2 REFUSED CLOCK_CEILING"), cluster.outcomes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"300, 1000", "4000, 4000"})
+    void shouldRefuseAppendAfterTheReplicaTimeoutButNotWithinASecond(final long replicaTimeoutMs, final long expectedMs)
+    {
+        final TestCluster pair = new TestCluster(2);
+        pair.replicaTimeoutNs = TimeUnit.MILLISECONDS.toNanos(replicaTimeoutMs);
+        appendFirstFrame(TestCluster.live(pair));
+        pair.wallAheadMs = HOUR_MS;
+        pair.append("b");
+
+        delayAcks(pair, TimeUnit.MILLISECONDS.toNanos(expectedMs - 100));
+        assertEquals(List.of("1 DURABLE"), pair.outcomes);
+
+        delayAcks(pair, TimeUnit.MILLISECONDS.toNanos(200));
+        assertEquals(List.of("1 DURABLE", "2 REFUSED CLOCK_CEILING"), pair.outcomes);
+    }
+
     @Test
     void shouldWaitForCeilingWhileSlowStandbyMakesProgress()
     {
         final List<String> expected = new ArrayList<>(List.of("1 DURABLE"));
         appendFirstFrame(cluster);
-        for (int i = 0; i < 5; i++)
-        {
-            expected.add(cluster.append("backlog") + " DURABLE");
-            delayAcks(cluster, TestCluster.HEARTBEAT_NS / 4);
-        }
+        appendBehindSlowBacklog(5, expected);
 
+        assertEquals(expected, cluster.outcomes);
+    }
+
+    @Test
+    void shouldCountProgressInAWaitThatFollowsAnotherAtOnce()
+    {
+        final List<String> expected = new ArrayList<>(List.of("1 DURABLE"));
+        appendFirstFrame(cluster);
         cluster.wallAheadMs = HOUR_MS;
-        expected.add(cluster.append("blocked") + " DURABLE");
-        for (int i = 0; i < 5; i++)
-        {
-            delayAcks(cluster, 2 * SECOND_NS / 5);
-            deliverAcks(cluster, 1);
-        }
-
-        deliverAcks(cluster, delayedAcks.size());
+        expected.add(cluster.append("first wait") + " DURABLE");
         cluster.run(10);
+        appendBehindSlowBacklog(2, expected);
+
         assertEquals(expected, cluster.outcomes);
     }
 
@@ -100,6 +119,27 @@ class ClockCeilingTest
     {
         pair.append("a");
         pair.run(10);
+    }
+
+    /** Appends a backlog and a frame that needs a new ceiling. The standby takes 1.5 s for the backlog. */
+    private void appendBehindSlowBacklog(final int count, final List<String> expected)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            expected.add(cluster.append("backlog") + " DURABLE");
+            delayAcks(cluster, TestCluster.HEARTBEAT_NS / 4);
+        }
+
+        cluster.wallAheadMs += HOUR_MS;
+        expected.add(cluster.append("blocked") + " DURABLE");
+        for (int i = 0; i < count; i++)
+        {
+            delayAcks(cluster, 3 * SECOND_NS / 2 / count);
+            deliverAcks(cluster, 1);
+        }
+
+        deliverAcks(cluster, delayedAcks.size());
+        cluster.run(10);
     }
 
     /** Lets time pass, during which only the heartbeats of the standby reach the owner. */

@@ -7,8 +7,7 @@ import io.belay.sbe.client.RefusalCode;
  * Tracks how long the appends of one market have been blocked by the clock ceiling. That happens when the market was just opened,
  * a renewal is late, or the wall clock has jumped forward.
  * <p>
- * A renewal is committed after all earlier entries. Like those entries, a blocked append therefore waits for a slow replica as
- * long as that replica makes progress.
+ * A renewal is committed after the market's earlier entries, so each commit of one of those is progress.
  */
 final class CeilingWait
 {
@@ -20,6 +19,7 @@ final class CeilingWait
     /** Later commits are no progress, or renewals that each expire before they are committed would block appends for ever. */
     private long awaitedPosition;
     private long reachedPosition;
+    private long lastTxid;
     private long lastProgressNs;
     private long lastRequestNs;
 
@@ -37,8 +37,9 @@ final class CeilingWait
     RefusalCode await(final long nowNs)
     {
         log.awaitCeiling();
-        final boolean isNewWait = nowNs - lastRequestNs > RESET_AFTER_NS;
+        final boolean isNewWait = nowNs - lastRequestNs > RESET_AFTER_NS || log.lastTxid() != lastTxid;
         lastRequestNs = nowNs;
+        lastTxid = log.lastTxid();
         if (isNewWait)
         {
             awaitedPosition = log.lastPosition();
