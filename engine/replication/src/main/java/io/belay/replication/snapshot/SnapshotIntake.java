@@ -115,7 +115,7 @@ public final class SnapshotIntake
 
     private void admit(final IncomingSnapshotUpload upload)
     {
-        final long openCount = uploads.stream().filter((other) -> other.state.isOpen()).count();
+        final int openCount = openCount();
         final SnapshotPut part = upload.first;
         final SnapshotCode code = markets.check(part.marketId(), part.txid());
         if (SnapshotCode.RECEIVED != code)
@@ -348,10 +348,16 @@ public final class SnapshotIntake
             .forEach((upload) -> upload.end(SnapshotCode.UNKNOWN_MARKET, "the market has been deleted"));
     }
 
-    /** Returns the number of uploads in progress. */
+    /** Returns the number of uploads in progress. Called in every duty cycle, so it does not allocate. */
     public int openCount()
     {
-        return (int)uploads.stream().filter((upload) -> upload.state.isOpen()).count();
+        int count = 0;
+        for (int i = uploads.size() - 1; i >= 0; i--)
+        {
+            count += uploads.get(i).state.isOpen() ? 1 : 0;
+        }
+
+        return count;
     }
 
     /** Deletes all incomplete uploads. Idempotent. */
