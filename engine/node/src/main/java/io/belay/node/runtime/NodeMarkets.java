@@ -34,7 +34,7 @@ final class NodeMarkets implements MarketHost, Agent
 {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     /** Leaves most of the agents' time to the running markets, while many new ones start. */
-    private static final long START_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(1_500);
+    private static final long START_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Supplier<NodeConfig> config;
     private final StoredMarketList stored;
@@ -47,6 +47,7 @@ final class NodeMarkets implements MarketHost, Agent
     /** The histories of the markets that the journal had at the start, but the settings did not. */
     private final Map<Long, MarketHistory> unlisted = new HashMap<>();
     private long retriedNs = System.nanoTime();
+    private long nextStartNs = retriedNs;
     private volatile int freeCount;
     private volatile String problem;
 
@@ -165,14 +166,17 @@ final class NodeMarkets implements MarketHost, Agent
     private void startWaiting()
     {
         String firstProblem = null;
-        for (final Iterator<String> names = waiting.values().iterator(); names.hasNext();)
+        for (final Iterator<Map.Entry<Long, String>> markets = waiting.entrySet().iterator(); markets.hasNext();)
         {
-            final String name = names.next();
+            final Map.Entry<Long, String> market = markets.next();
+            final String name = market.getValue();
+            awaitNextStart();
+            final long startNs = System.nanoTime();
             final String reason = tryToStart(name);
             if (null == reason)
             {
-                names.remove();
-                LockSupport.parkNanos(names.hasNext() ? pauseAfterNs(name) : 0);
+                nextStartNs = startNs + intervalAfterNs(market.getKey());
+                markets.remove();
             }
             else if (null == firstProblem)
             {
@@ -184,12 +188,21 @@ final class NodeMarkets implements MarketHost, Agent
         onChanged.run();
     }
 
-    /** A standby stays ahead, because the owner polls every market that waits for it. */
-    private long pauseAfterNs(final String name)
+    /** A new task unparks this thread early. */
+    private void awaitNextStart()
     {
-        final boolean isOwner = config.get().self().id() == wiring.get(MarketId.of(name)).definition().ownerNodeId();
+        while (nextStartNs - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted())
+        {
+            LockSupport.parkNanos(nextStartNs - System.nanoTime());
+        }
+    }
 
-        return isOwner ? START_INTERVAL_NS : START_INTERVAL_NS / 6;
+    /** A standby stays ahead, because the owner polls every market that waits for it. */
+    private long intervalAfterNs(final long marketId)
+    {
+        final boolean isOwner = config.get().self().id() == wiring.get(marketId).definition().ownerNodeId();
+
+        return isOwner ? START_INTERVAL_NS : START_INTERVAL_NS / 2;
     }
 
     private String tryToStart(final String name)

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One command that changes the market list. It checks all its markets, stores all records at once, and awaits their effect. */
@@ -54,6 +55,12 @@ abstract class MarketChange
 
     /** Returns what is missing for the stored change to be complete for a market, or null. */
     abstract String pollEffect(MarketRecord market);
+
+    /** Has the records stored and applied. */
+    void submit(final Consumer<String> onEnd)
+    {
+        service.store.submit(records(), onEnd);
+    }
 
     /** Returns whether the obstacle is only work in progress, for which the command waits as long as it may. */
     boolean isPreparing()
@@ -117,7 +124,7 @@ abstract class MarketChange
         if (null == obstacle)
         {
             phase = Phase.STORING;
-            service.store.submit(records(), this::onStored);
+            submit(this::onStored);
         }
         else if (null != refusal || isLate || (nowNs - startNs >= PATIENCE_NS && !isPreparing()))
         {

@@ -3,6 +3,7 @@ package io.belay.replication.internal.markets;
 import io.belay.journal.internal.markets.MarketRecord;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Creates markets at their configured owner. A market that exists and is open counts as created. */
 final class MarketCreation extends MarketChange
@@ -67,6 +68,12 @@ final class MarketCreation extends MarketChange
     List<MarketRecord> records()
     {
         return markets.stream().filter(this::isNew).toList();
+    }
+
+    @Override
+    void submit(final Consumer<String> onEnd)
+    {
+        service.store.submitCreated(records(), onEnd);
     }
 
     @Override

@@ -93,16 +93,65 @@ final class MarketListStore
      */
     void submit(final List<MarketRecord> records, final Consumer<String> onEnd)
     {
+        storeThen(records, onEnd, (changed) ->
+        {
+            if (!changed.isEmpty())
+            {
+                host.apply(changed);
+            }
+            finish(changed, onEnd);
+        });
+    }
+
+    /**
+     * Like {@link #submit}, for the markets that this node creates. Each starts in a task of its own, which later changes may
+     * overtake. The standby's confirmations are such changes: if they had to wait, all first epochs would begin at once.
+     */
+    void submitCreated(final List<MarketRecord> records, final Consumer<String> onEnd)
+    {
+        storeThen(records, onEnd, (changed) -> startFrom(0, changed, onEnd));
+    }
+
+    private void startFrom(final int index, final List<MarketRecord> changed, final Consumer<String> onEnd)
+    {
+        if (index < changed.size() && isStillCurrent(changed.get(index)))
+        {
+            host.apply(List.of(changed.get(index)));
+        }
+
+        if (index + 1 < changed.size())
+        {
+            tasks.control().execute(() -> startFrom(index + 1, changed, onEnd));
+        }
+        else
+        {
+            finish(changed, onEnd);
+        }
+    }
+
+    /** A change that has closed or deleted the market has also applied its own record. */
+    private boolean isStillCurrent(final MarketRecord stored)
+    {
+        return stored.state() == list.get(stored.marketId()).state();
+    }
+
+    private void finish(final List<MarketRecord> changed, final Consumer<String> onEnd)
+    {
+        tasks.afterEarlierChanges(() ->
+        {
+            changed.forEach(this::closeIfNeeded);
+            onEnd.accept(null);
+        });
+    }
+
+    private void storeThen(
+        final List<MarketRecord> records, final Consumer<String> onEnd, final Consumer<List<MarketRecord>> onStored)
+    {
         tasks.control().execute(() ->
         {
             try
             {
-                final List<MarketRecord> changed = store(records);
-                tasks.afterEarlierChanges(() ->
-                {
-                    changed.forEach(this::closeIfNeeded);
-                    onEnd.accept(null);
-                });
+                onStored.accept(store(records));
             }
             catch (final IOException ex)
             {
@@ -122,7 +171,6 @@ final class MarketListStore
             changed.forEach(this::merge);
             publishVersion();
             tasks.owner().execute(() -> { }); // Wakes the agent, so that other nodes store the change while this one applies it.
-            host.apply(changed);
         }
 
         return changed;
