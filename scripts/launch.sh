@@ -141,6 +141,7 @@ launch()
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         demo) ! is_demo_of_feature "$@" || COMPILERS=-XX:TieredStopAtLevel=1 ;;
         dev | up) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms8m YOUNG=-Xmn2m ;; # A supervisor only waits.
+        node) YOUNG=-Xmn4m ;; # Halves the pauses while markets are created.
         redis) YOUNG=-Xmn64m ;; # The gateway allocates for each request.
         # Monitoring runs for long and should use little memory, to which the class data archive would add.
         metrics | dashboard) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms16m NICE="nice -n 19" CLASS_ARCHIVE= ;;

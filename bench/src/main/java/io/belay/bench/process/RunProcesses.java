@@ -34,6 +34,9 @@ public final class RunProcesses implements AutoCloseable
     public static final List<String> FILES_ADD_FLAGS = List.of(
         "-XX:Tier4InvocationThreshold=500000", "-XX:Tier4MinInvocationThreshold=500000", "-XX:Tier4BackEdgeThreshold=5000000");
 
+    /** The JVM flags that {@code launch.sh} adds for {@code node}. */
+    public static final List<String> NODE_FLAGS = List.of("-Xmn4m");
+
     /** The JVM flags that {@code launch.sh} adds for {@code redis}. */
     public static final List<String> REDIS_FLAGS = List.of("-Xmn64m");
 
@@ -89,8 +92,9 @@ public final class RunProcesses implements AutoCloseable
     ChildProcess startService(final String name, final List<String> prefix, final List<String> command, final boolean hasDriver)
         throws RunException
     {
+        final JavaCommand own = "node".equals(command.get(0)) ? java.withFlags(NODE_FLAGS) : java;
         final List<String> commandLine = new ArrayList<>(prefix);
-        commandLine.addAll(hasDriver ? java.asChild(command, directories.shared()) : java.asChild(command));
+        commandLine.addAll(hasDriver ? own.asChild(command, directories.shared()) : own.asChild(command));
 
         return startProcess(name, commandLine, ChildMain.READY, IGNORE);
     }

@@ -370,6 +370,9 @@ class ScriptsTest
         system.run(belay, "files", "add");
         assertEquals(RunProcesses.FILES_ADD_FLAGS, lastFlagsBeyond(ofAll));
 
+        system.run(belay, "node");
+        assertEquals(RunProcesses.NODE_FLAGS, lastFlagsBeyond(ofAll));
+
         system.run(belay, "redis");
         assertEquals(RunProcesses.REDIS_FLAGS, lastFlagsBeyond(ofAll));
     }
