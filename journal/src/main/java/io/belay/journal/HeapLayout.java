@@ -52,7 +52,7 @@ public final class HeapLayout
         fill(sources.size() - 1);
     }
 
-    /** Releases a market in constant time. The source must be the same object that was added; any other is ignored. */
+    /** Releases a market in amortised constant time. The source must be the same object that was added; any other is ignored. */
     public void remove(final Source source)
     {
         final Integer row = rows.remove(source);
@@ -69,6 +69,11 @@ public final class HeapLayout
             sources.set(row, moved);
             rows.put(moved, row);
             fill(row);
+        }
+
+        if (4 * (sources.size() + 1) * ROW_LENGTH <= objects.length)
+        {
+            objects = Arrays.copyOf(objects, objects.length / 2);
         }
     }
 
