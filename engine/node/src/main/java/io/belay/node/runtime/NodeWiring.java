@@ -125,6 +125,7 @@ public final class NodeWiring implements AutoCloseable
     private MarketStatus status;
     private MarketWiring marketWiring;
     private NodeMarkets markets;
+    private MarketCommands marketCommands;
     private NodePeers peers;
     private MachineRegistry machines;
     private CoordinatorArbiter coordinatorArbiter;
@@ -330,7 +331,7 @@ public final class NodeWiring implements AutoCloseable
         markets = new NodeMarkets(() -> config, stored, marketWiring, Path.of(aeronStreams.directoryName()),
             null == coordinatorArbiter ? (id) -> { } : (id) -> coordinatorArbiter.forgetMarket(id, journal.journalId()),
             this::startFollowerFeed);
-        final MarketCommands commands = replication.enableMarketList(stored.list(), markets);
+        marketCommands = replication.enableMarketList(stored.list(), markets);
         replication.enableFollowers(streams);
         markets.startAll(journal.markets());
         tasks.watch("market-list", markets::problem);
@@ -341,7 +342,7 @@ public final class NodeWiring implements AutoCloseable
             readerAgents.add(followerRetention);
         }
 
-        return new MarketRequests(() -> config, commands, replication.owner().machines());
+        return new MarketRequests(() -> config, marketCommands, replication.owner().machines());
     }
 
     private void wirePool(final NodeGauges gauges)
@@ -432,9 +433,10 @@ public final class NodeWiring implements AutoCloseable
         await(CompletableFuture.runAsync(() -> { }, replication.tasks()::afterEarlierChanges));
     }
 
+    /** A reload must see all markets of a creation, or it could take their space, or remove their standby. */
     private void runOnControlThread(final Runnable task)
     {
-        await(CompletableFuture.runAsync(task, replication.tasks().control()));
+        await(CompletableFuture.runAsync(task, marketCommands::executeAfterStarts));
     }
 
     private static void await(final CompletableFuture<Void> task)

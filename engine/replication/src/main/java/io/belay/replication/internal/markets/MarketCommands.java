@@ -52,6 +52,12 @@ public final class MarketCommands
         return CompletableFuture.supplyAsync(() -> describe(markets.isEmpty() ? all() : markets), owner);
     }
 
+    /** Runs a task on the control thread, but not while only some markets of a creation have started. Thread-safe. */
+    public void executeAfterStarts(final Runnable task)
+    {
+        service.store.executeAfterStarts(task);
+    }
+
     private static List<MarketRecord> named(final List<String> names)
     {
         return names.stream().distinct().map((name) -> MarketRecord.created(name, 0, 0)).toList();

@@ -27,6 +27,8 @@ final class MarketListStore
     private final ChangeOrder order = new ChangeOrder();
     private final Long2LongHashMap countsByMarket = new Long2LongHashMap(0);
     private volatile Version version;
+    /** The number of creations whose markets have not all started. Only the control thread uses it. */
+    private int startingCount;
 
     /** A number of changes, and the digest of the list after them. */
     record Version(int changeCount, long digest)
@@ -109,7 +111,27 @@ final class MarketListStore
      */
     void submitCreated(final List<MarketRecord> records, final Consumer<String> onEnd)
     {
-        storeThen(records, onEnd, (changed) -> startFrom(0, changed, onEnd));
+        storeThen(records, onEnd, (changed) ->
+        {
+            startingCount++;
+            startFrom(0, changed, onEnd);
+        });
+    }
+
+    /** Runs a task on the control thread, at a time when no created market waits for its start. */
+    void executeAfterStarts(final Runnable task)
+    {
+        tasks.control().execute(() ->
+        {
+            if (0 == startingCount)
+            {
+                task.run();
+            }
+            else
+            {
+                executeAfterStarts(task);
+            }
+        });
     }
 
     private void startFrom(final int index, final List<MarketRecord> changed, final Consumer<String> onEnd)
@@ -125,6 +147,7 @@ final class MarketListStore
         }
         else
         {
+            startingCount--;
             finish(changed, onEnd);
         }
     }

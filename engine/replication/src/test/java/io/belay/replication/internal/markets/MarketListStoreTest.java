@@ -55,6 +55,16 @@ class MarketListStoreTest
         assertEquals(List.of("merged null", "created null"), steps.subList(4, steps.size()));
     }
 
+    @Test
+    void shouldLetAReloadWaitUntilAllCreatedMarketsHaveStarted()
+    {
+        store.submitCreated(CREATED, (error) -> { });
+        store.executeAfterStarts(() -> steps.add("reload"));
+        runAllTasks();
+
+        assertEquals(List.of("store 3", "A OPEN", "B OPEN", "C OPEN", "reload"), steps);
+    }
+
     /** An acknowledgement tells the owner that this node runs the markets. */
     @Test
     void shouldApplyAnotherNodesRecordsBeforeItAcknowledgesThemToAThirdNode()
