@@ -17,8 +17,8 @@ import org.agrona.concurrent.Agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +131,7 @@ final class NodeMarkets implements MarketHost, Agent
     @Override
     public void apply(final List<MarketRecord> records)
     {
+        final List<Long> addedIds = new ArrayList<>();
         for (final MarketRecord changed : records)
         {
             final boolean isRunning = null != wiring.get(changed.marketId());
@@ -145,9 +146,12 @@ final class NodeMarkets implements MarketHost, Agent
             else if (!isRunning && changed.hasPlacement())
             {
                 waiting.put(changed.marketId(), changed.name());
+                addedIds.add(changed.marketId());
             }
         }
-        startWaiting();
+
+        final String firstProblem = startWaiting(addedIds);
+        problem = null == firstProblem && !waiting.isEmpty() ? problem : firstProblem;
     }
 
     private void remove(final long marketId)
@@ -163,29 +167,35 @@ final class NodeMarkets implements MarketHost, Agent
         }
     }
 
-    private void startWaiting()
+    private void startAllWaiting()
+    {
+        problem = startWaiting(List.copyOf(waiting.keySet()));
+    }
+
+    /** Starts some of the waiting markets, and returns the first problem, or null. */
+    private String startWaiting(final List<Long> marketIds)
     {
         String firstProblem = null;
-        for (final Iterator<Map.Entry<Long, String>> markets = waiting.entrySet().iterator(); markets.hasNext();)
+        for (final long marketId : marketIds)
         {
-            final Map.Entry<Long, String> market = markets.next();
-            final String name = market.getValue();
+            final String name = waiting.get(marketId);
             awaitNextStart();
             final long startNs = System.nanoTime();
             final String reason = tryToStart(name);
             if (null == reason)
             {
-                nextStartNs = startNs + intervalAfterNs(market.getKey());
-                markets.remove();
+                nextStartNs = startNs + intervalAfterNs(marketId);
+                waiting.remove(marketId);
             }
             else if (null == firstProblem)
             {
                 firstProblem = "market " + name + " does not run on this node: " + reason;
             }
         }
-        problem = firstProblem;
         freeCount = wiring.freeCount();
         onChanged.run();
+
+        return firstProblem;
     }
 
     /** A new task unparks this thread early. */
@@ -295,7 +305,7 @@ final class NodeMarkets implements MarketHost, Agent
                 wiring.redefine(stored.definitionOf(config.get(), name));
             }
         });
-        startWaiting();
+        startAllWaiting();
     }
 
     @Override
@@ -326,14 +336,16 @@ final class NodeMarkets implements MarketHost, Agent
     @Override
     public int doWork()
     {
-        if (System.nanoTime() - retriedNs >= RETRY_NS)
+        if (System.nanoTime() - retriedNs < RETRY_NS)
         {
-            retriedNs = System.nanoTime();
-            wiring.compact();
-            startWaiting();
+            return 0;
         }
 
-        return 0;
+        retriedNs = System.nanoTime();
+        wiring.compact();
+        startAllWaiting();
+
+        return 1; // A pause between two starts may have consumed the wake-up for a new task.
     }
 
     @Override
