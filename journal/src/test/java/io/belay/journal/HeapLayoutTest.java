@@ -61,4 +61,19 @@ class HeapLayoutTest
 
         assertEquals(List.of(1), listed);
     }
+
+    @Test
+    void shouldGrowAgainAfterMostMarketsAreRemoved()
+    {
+        final List<Integer> listed = new ArrayList<>();
+        final List<HeapLayout.Source> sources = IntStream.range(0, HeapLayout.ROWS_PER_REFRESH)
+            .<HeapLayout.Source>mapToObj((market) -> (list) -> listed.add(market)).toList();
+        sources.forEach(layout::add);
+        sources.stream().skip(1).forEach(layout::remove);
+        sources.stream().skip(1).forEach(layout::add);
+        listed.clear();
+        layout.refresh();
+
+        assertEquals(IntStream.range(0, sources.size()).boxed().toList(), listed.stream().sorted().toList());
+    }
 }
