@@ -225,7 +225,7 @@ final class FailoverPart
     }
 
     /**
-     * Kills the Aeron Cluster leader repeatedly, as Belay's owner is killed and with the same JVM flags. The result has one
+     * Kills the Aeron Cluster leader repeatedly, as Belay's owner is killed and with the same JVM defaults. The result has one
      * measurement per failover.
      */
     private ChildResult failClusterOver(final RunProcesses processes) throws RunException, InterruptedException

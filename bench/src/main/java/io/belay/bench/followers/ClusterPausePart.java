@@ -22,7 +22,7 @@ import io.belay.bench.run.Findings;
 import io.belay.bench.run.Part;
 import io.belay.bench.run.PartRecorder;
 
-/** Kills the leader and a follower of Aeron Cluster in turn, with the hosts, load, timeout and JVM flags of a KillPart. */
+/** Kills the leader and a follower of Aeron Cluster in turn, with the hosts, load, timeout and JVM defaults of a KillPart. */
 record ClusterPausePart(Duration timeout, Duration warmup) implements Part<Trio>
 {
     private static final double ROUND_SECONDS = 15;
