@@ -182,7 +182,8 @@ final class BlockingCalls
             {
             }
             case UNKNOWN_MARKET -> throw new BelayException(BelayException.Code.UNKNOWN_MARKET, "node '" + nodeName +
-                "' has no market '" + name + "'; check belay.markets in the node's configuration");
+                "' has no market '" + name + "'; check belay.markets in the node's configuration, and " +
+                "'belay market list' for a market that was created or deleted");
             case NOT_OWNER -> throw new BelayException(BelayException.Code.NOT_OWNER, "node '" + nodeName +
                 "' does not own market '" + name + "'; " + (ownerName.isEmpty() ? "the owner is unknown" :
                 OwnerLocator.unreachableOwnerMessage(name, ownerName, isRemote)));
