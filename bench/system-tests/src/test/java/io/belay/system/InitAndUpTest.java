@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,8 +65,11 @@ class InitAndUpTest
         CloseHelper.close(network);
     }
 
+    /** Under {@code nohup}, a program would inherit that SIGHUP is ignored. */
     private Child start(final String machine, final ProcessBuilder program)
     {
+        program.command().addAll(0, List.of("env", "--default-signal=HUP"));
+
         return Child.start(new ProcessBuilder(network.host(machine).command(program.command())).redirectErrorStream(true));
     }
 
