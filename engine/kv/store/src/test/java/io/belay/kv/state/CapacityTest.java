@@ -46,7 +46,7 @@ class CapacityTest
     @Test
     void shouldCountKeysAsTheGuideSays() throws IOException
     {
-        final String guide = Files.readString(Path.of("../../docs/guides/key-value-store.md"));
+        final String guide = Files.readString(Path.of("../../docs/reference/key-value-store.md"));
         final int shortMax = numberIn(guide, "Key and value of up to # bytes together");
         final int shortOverhead = numberIn(guide, "Their length plus # bytes");
         final int keyOverhead = numberIn(guide, "The key's length plus # bytes, and");
