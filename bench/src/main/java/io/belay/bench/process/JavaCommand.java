@@ -7,8 +7,10 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -143,6 +145,26 @@ public final class JavaCommand
     public JavaCommand withFlags(final List<String> extraFlags)
     {
         return with(extraFlags, classPath);
+    }
+
+    /**
+     * Returns this command with the flags that the launcher adds for one command. As in the launcher, the user's {@code JVM_OPTS}
+     * and {@code JAVA_OPTS} override them.
+     */
+    public JavaCommand withLauncherFlags(final List<String> launcherFlags)
+    {
+        return withLauncherFlags(launcherFlags, System.getenv());
+    }
+
+    JavaCommand withLauncherFlags(final List<String> launcherFlags, final Map<String, String> environment)
+    {
+        final String options = environment.getOrDefault("JVM_OPTS", "") + " " + environment.getOrDefault("JAVA_OPTS", "");
+        final int start = Collections.lastIndexOfSubList(
+            flags, Stream.of(options.split("\\s+", -1)).filter((word) -> !word.isEmpty()).toList());
+        final List<String> all = new ArrayList<>(flags);
+        all.addAll(start < 0 ? flags.size() : start, launcherFlags);
+
+        return new JavaCommand(java, all, classPath);
     }
 
     /** Returns this command with only the JDK's own class data archive. */

@@ -92,7 +92,7 @@ public final class RunProcesses implements AutoCloseable
     ChildProcess startService(final String name, final List<String> prefix, final List<String> command, final boolean hasDriver)
         throws RunException
     {
-        final JavaCommand own = "node".equals(command.get(0)) ? java.withFlags(NODE_FLAGS) : java;
+        final JavaCommand own = "node".equals(command.get(0)) ? java.withLauncherFlags(NODE_FLAGS) : java;
         final List<String> commandLine = new ArrayList<>(prefix);
         commandLine.addAll(hasDriver ? own.asChild(command, directories.shared()) : own.asChild(command));
 
@@ -120,16 +120,16 @@ public final class RunProcesses implements AutoCloseable
     public ChildProcess startMonitoring(final String name, final List<String> command) throws RunException
     {
         final List<String> commandLine = new ArrayList<>(MONITORING_PREFIX);
-        commandLine.addAll(java.withoutClassArchive().withFlags(MONITORING_FLAGS).asChild(command));
+        commandLine.addAll(java.withoutClassArchive().withLauncherFlags(MONITORING_FLAGS).asChild(command));
 
         return startProcess(name, commandLine, ChildMain.READY, null);
     }
 
-    /** Starts a {@code belay} command with further JVM flags. */
+    /** Starts a {@code belay} command with the JVM flags that the launcher adds for it. */
     public ChildProcess startWithFlags(final String name, final List<String> flags, final List<String> command)
         throws RunException
     {
-        return startProcess(name, java.withFlags(flags).asChild(command), ChildMain.READY, IGNORE);
+        return startProcess(name, java.withLauncherFlags(flags).asChild(command), ChildMain.READY, IGNORE);
     }
 
     /** Starts a background service such as {@code files run}, at the priority that the launcher gives it. */
@@ -144,7 +144,7 @@ public final class RunProcesses implements AutoCloseable
     /** Starts {@code belay redis} with the JVM flags that the launcher gives it. Its lines are kept for {@link #awaitLine}. */
     public ChildProcess startRedisGateway(final String name, final List<String> command) throws RunException
     {
-        return startProcess(name, java.withFlags(REDIS_FLAGS).asChild(command), ChildMain.READY, null);
+        return startProcess(name, java.withLauncherFlags(REDIS_FLAGS).asChild(command), ChildMain.READY, null);
     }
 
     /**

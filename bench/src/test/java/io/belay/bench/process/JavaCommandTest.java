@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,17 @@ class JavaCommandTest
         final JavaCommand java = new JavaCommand("java", List.of("-Dbelay.peers.jar=p.jar"), "belay.jar");
 
         assertEquals(List.of("java", "-jar", "belay.jar", "node"), java.with(List.of("node")));
+    }
+
+    @Test
+    void shouldLetTheOptionsOfTheUserOverrideTheFlagsOfTheLauncher()
+    {
+        final JavaCommand java = new JavaCommand("java", List.of("-Xmn8m", "-ea", "-Xmn32m", "-Dlater=1"), "a.jar");
+
+        assertEquals(List.of("java", "-Xmn8m", "-Xmn4m", "-ea", "-Xmn32m", "-Dlater=1", "-jar", "a.jar"),
+            java.withLauncherFlags(List.of("-Xmn4m"), Map.of("JVM_OPTS", " -ea", "JAVA_OPTS", "-Xmn32m ")).with(List.of()));
+        assertEquals(List.of("java", "-Xmn8m", "-ea", "-Xmn32m", "-Dlater=1", "-Xmn4m", "-jar", "a.jar"),
+            java.withLauncherFlags(List.of("-Xmn4m"), Map.of()).with(List.of()));
     }
 
     @Test
