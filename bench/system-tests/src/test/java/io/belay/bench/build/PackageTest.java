@@ -103,10 +103,10 @@ class PackageTest
         assertEquals(0, outcome.exitCode(), outcome.out());
         assertTrue(outcome.out().startsWith("DURABLE txid=1 w=2 "), outcome.out());
 
-        final FakeSystem.Outcome ofReadme = run(ReadmeClientTest.process(
+        final FakeSystem.Outcome ofTutorial = run(TutorialClassPathTest.process(
             folder, run(new ProcessBuilder(installed.toString(), "classpath", "client")).out().strip(), aeron));
-        assertEquals(0, ofReadme.exitCode(), ofReadme.out());
-        assertTrue(ofReadme.out().startsWith("DURABLE market=BTC-USD "), ofReadme.out());
+        assertEquals(0, ofTutorial.exitCode(), ofTutorial.out());
+        assertTrue(ofTutorial.out().startsWith("DURABLE market=BTC-USD "), ofTutorial.out());
 
         new Examples(tarred, folder, aeron).runThroughTheDeathOf(alpha, List.of("hello", "buy 100 at 42"));
         processes.remove(alpha);

@@ -50,13 +50,58 @@ class PagesTest
     @Test
     void shouldListEachPageOfTheManualInItsContents() throws IOException
     {
-        final Path contents = Repository.manual().resolve("README.md");
         final List<Path> unlisted = new ArrayList<>(pages(Repository.manual()));
-        unlisted.remove(contents);
-        LINK.matcher(text(contents)).results()
-            .forEach((link) -> unlisted.remove(contents.resolveSibling(link.group(1).split("#", 2)[0]).normalize()));
+        unlisted.remove(Repository.manual().resolve("README.md"));
+        for (final String index : List.of("README.md", "design/README.md", "reference/commands.md"))
+        {
+            final Path contents = Repository.manual().resolve(index);
+            LINK.matcher(text(contents)).results()
+                .forEach((link) -> unlisted.remove(contents.resolveSibling(link.group(1).split("#", 2)[0]).normalize()));
+        }
 
         assertEquals(List.of(), unlisted);
+    }
+
+    /** Details belong in the reference, which has no limit. */
+    @Test
+    void shouldKeepThePagesThatNewcomersReadShort() throws IOException
+    {
+        final Path manual = Repository.manual();
+        final List<Path> pages = new ArrayList<>(List.of(manual.resolve("concepts.md"), manual.resolve("glossary.md")));
+        pages.addAll(pages(manual.resolve("tutorial")));
+        pages.addAll(pages(manual.resolve("guides")));
+        final long manualWords = words(pages);
+        final long readmeWords = words(List.of(Repository.root().resolve("README.md")));
+
+        assertTrue(manualWords <= 40_000, () -> "concepts, tutorial and guides have " + manualWords + " words");
+        assertTrue(readmeWords <= 1100, () -> "the README has " + readmeWords + " words");
+    }
+
+    @Test
+    void shouldNameReleasesByTheirCommitsOnlyOnTheCompatibilityPage() throws IOException
+    {
+        final Pattern commit = Pattern.compile("05fb119|77afd287|4599dc31|f33dd25b");
+        final List<Path> naming = new ArrayList<>();
+        for (final Path page : pages(Repository.root()))
+        {
+            if (commit.matcher(Files.readString(page)).find())
+            {
+                naming.add(page);
+            }
+        }
+
+        assertEquals(List.of(Repository.manual().resolve("reference/compatibility.md")), naming);
+    }
+
+    private static long words(final List<Path> pages) throws IOException
+    {
+        long count = 0;
+        for (final Path page : pages)
+        {
+            count += Pattern.compile("\\S+").matcher(Files.readString(page)).results().count();
+        }
+
+        return count;
     }
 
     /** Stored batches prevent a downgrade, so the guide must name each part of the product that enables them by itself. */

@@ -1,5 +1,6 @@
 package io.belay.bench.demo;
 
+import io.belay.bench.build.Repository;
 import io.belay.bench.process.JavaCommand;
 import io.belay.bench.process.LocalCluster;
 import io.belay.cli.Belay;
@@ -174,6 +175,18 @@ class DemoTest
         assertFalse(Files.exists(outDirectory.resolve("alpha")), "journals are deleted unless they are asked for");
         assertDefaultLayout();
         assertNoTraceIn(Path.of("/dev/shm"));
+        assertPrintedWhatTheReadmeShows();
+    }
+
+    /** Outside a UTF-8 locale, the demo prints "ok" for a check mark. */
+    private void assertPrintedWhatTheReadmeShows() throws IOException
+    {
+        final List<String> shown = Files.readAllLines(Repository.root().resolve("README.md")).stream()
+            .dropWhile((line) -> !line.startsWith("$ scripts/belay demo")).skip(1).takeWhile((line) -> !line.startsWith("$"))
+            .filter((line) -> !"...".equals(line)).map((line) -> line.replace("\u2713", "ok")).toList();
+
+        assertFalse(shown.isEmpty());
+        assertTrue(out.toString().replace("\u2713", "ok").lines().toList().containsAll(shown), out::toString);
     }
 
     @Test

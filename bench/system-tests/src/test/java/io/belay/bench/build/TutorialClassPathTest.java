@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the class paths with which the README's client and the tutorial's reader are compiled and run. Needs the assembled
+ * Checks the class paths with which the tutorial's client and reader are compiled and run. Needs the assembled
  * product. {@link ManualExamplesTest} and {@link PackageTest} run the programs against nodes.
  */
 @Timeout(300)
 @Tag("slow")
-class ReadmeClientTest
+class TutorialClassPathTest
 {
     private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND = Pattern.compile(
@@ -104,7 +104,7 @@ class ReadmeClientTest
         }
     }
 
-    /** Returns the command with which the README runs the program. */
+    /** Returns the command with which the tutorial runs the program. */
     static ProcessBuilder process(final Path folder, final String classPath, final Path driver) throws IOException
     {
         program(folder);
@@ -118,8 +118,8 @@ class ReadmeClientTest
 
     private static Path program(final Path folder) throws IOException
     {
-        final Matcher program = PROGRAM.matcher(readme());
-        assertTrue(program.find(readme().indexOf("`" + command().group(3) + ".java`")), "README has the client's program");
+        final Matcher program = PROGRAM.matcher(page());
+        assertTrue(program.find(page().indexOf("`" + command().group(3) + ".java`")), "the tutorial has the client's program");
 
         // Outside 'belay dev', a client must name one of the nodes that share a driver.
         return Files.writeString(folder.resolve(command().group(3) + ".java"),
@@ -144,15 +144,15 @@ class ReadmeClientTest
 
     private static Matcher command() throws IOException
     {
-        final Matcher command = COMMAND.matcher(readme());
-        assertTrue(command.find(), "README says how to run it");
+        final Matcher command = COMMAND.matcher(page());
+        assertTrue(command.find(), "the tutorial says how to run it");
 
         return command;
     }
 
-    private static String readme() throws IOException
+    private static String page() throws IOException
     {
-        return Files.readString(Repository.root().resolve("README.md"));
+        return Files.readString(Repository.manual().resolve("tutorial/append.md"));
     }
 
     private static String classPath(final Path jar) throws IOException
