@@ -96,8 +96,8 @@ class ReaderPositionsTest
         }
 
         final Instant behind = Instant.ofEpochMilli(ms + 1);
-        Await.until("they are past", () -> Instant.now().isAfter(behind) && txid.get() == alpha.market(market).committedTxid() &&
-            txid.get() + 1 == BelayReader.extents(local(), null).get(market).nextTxid());
+        Await.until("they are past", () -> Instant.now().isAfter(behind) && txid.get() == alpha.market(market).committedTxid());
+        assertEquals(txid.get() + 1, BelayReader.extents(local(), null).get(market).nextTxid(), "the last frame is committed");
 
         return behind;
     }

@@ -33,20 +33,26 @@ final class ExtentSearch
     private static final class Market
     {
         private final String name;
-        private final long nextTxid;
+        /** An owner publishes its committed position at once, but the committed txid only after the market's next entry. */
+        private final long committedPosition;
+        private final long publishedTxid;
+        /** The txid of the last frame up to the committed position that has not been superseded. */
+        private long txidAtPosition;
         private long oldestTxid = NONE;
         /** The txid of the last frame before the requested time that has not been superseded. */
         private long earlierTxid;
         private boolean isPastTime;
 
-        Market(final String name, final long nextTxid)
+        Market(final String name, final long committedPosition, final long publishedTxid)
         {
             this.name = name;
-            this.nextTxid = nextTxid;
+            this.committedPosition = committedPosition;
+            this.publishedTxid = publishedTxid;
         }
 
         MarketExtent extent()
         {
+            final long nextTxid = Math.max(publishedTxid, txidAtPosition) + 1;
             final long oldest = Math.min(oldestTxid, nextTxid);
 
             return new MarketExtent(oldest, Math.max(oldest, Math.min(earlierTxid + 1, nextTxid)), nextTxid);
@@ -67,10 +73,10 @@ final class ExtentSearch
         {
             for (final LiveLog.Market market : live.markets())
             {
-                final long nextTxid = live.committedTxid(market.row()) + 1;
                 if (live.has(market) && (context.markets.isEmpty() || context.markets.contains(market.name())))
                 {
-                    search.markets.put(market.id(), new Market(market.name(), nextTxid));
+                    search.markets.put(market.id(),
+                        new Market(market.name(), live.committedPosition(market.row()), live.committedTxid(market.row())));
                 }
             }
 
@@ -128,6 +134,7 @@ final class ExtentSearch
         {
             final long firstTxid = 0 == marketSummary.firstTxid() ? NONE : marketSummary.firstTxid();
             market.oldestTxid = Math.max(Math.min(market.oldestTxid, firstTxid), marketSummary.baseTxid() + 1);
+            market.txidAtPosition = marketSummary.lastPosition() <= market.committedPosition ? marketSummary.lastTxid() : 0;
             market.isPastTime = marketSummary.lastHlc() >= hlc;
             market.earlierTxid = !market.isPastTime ? marketSummary.lastTxid() :
                 Math.min(market.earlierTxid, Math.min(marketSummary.lastTxid(), firstTxid - 1));
@@ -157,10 +164,15 @@ final class ExtentSearch
             market.oldestTxid = Math.min(market.oldestTxid, Entry.txid(buffer, offset));
             market.isPastTime = Entry.hlc(buffer, offset) >= hlc;
             market.earlierTxid = market.isPastTime ? market.earlierTxid : Entry.txid(buffer, offset);
+            if (Entry.position(buffer, offset) <= market.committedPosition)
+            {
+                market.txidAtPosition = Entry.txid(buffer, offset);
+            }
         }
         else if (null != market && Entry.SUPERSEDED == templateId)
         {
             market.earlierTxid = Math.min(market.earlierTxid, Entry.txid(buffer, offset) - 1);
+            market.txidAtPosition = Math.min(market.txidAtPosition, Entry.txid(buffer, offset) - 1);
         }
         else if (null != market && Entry.HISTORY_BASE == templateId)
         {
