@@ -14,6 +14,8 @@ import io.belay.support.child.ChildProcess;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledIf("hasGit")
 class BaselineScriptTest
@@ -47,6 +49,23 @@ class BaselineScriptTest
     void shouldBuildTheCommitAndPrintOnlyItsDirectory()
     {
         assertEquals("committed", run("cat \"$(scripts/baseline HEAD)/built\""));
+    }
+
+    /** The clone lacks the released commits, so a tag of the same name stands for one. */
+    @ParameterizedTest
+    @CsvSource({"0.1.0,05fb119", "0.2.0-1,77afd287", "0.2.0-2,4599dc31", "0.3.0,f33dd25b", "'',f33dd25b"})
+    void shouldBuildTheCommitOfAVersion(final String version, final String commit)
+    {
+        assertEquals("committed", run("git tag " + commit + "; cat \"$(scripts/baseline " + version + ")/built\""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.2.0,name 0.2.0-1 or 0.2.0-2", "0.9.9,there is no release 0.9.9"})
+    void shouldExplainAnAmbiguousOrUnknownVersion(final String version, final String message)
+    {
+        final String output = run("scripts/baseline " + version + " 2>&1");
+
+        assertTrue(output.contains(message), output);
     }
 
     private String run(final String command)

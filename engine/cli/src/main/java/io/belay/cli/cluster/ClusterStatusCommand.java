@@ -39,7 +39,7 @@ import java.util.concurrent.Callable;
         "%nWith a secret file, the output includes the ids of the secrets that each node and coordinator accepts.",
         "With a cold tier, a table shows each market's recovery point: the txid and time that a rebuild would reach.",
         "%nWith belay.cluster.status=coordinators (as a setting, a saved default or the variable BELAY_CLUSTER_STATUS), the " +
-            "command queries only the coordinators, and has the output and exit statuses of release 77afd287."},
+            "command queries only the coordinators, and has the output and exit statuses of release 0.2.0-1."},
     exitCodeListHeading = "%nExit status:%n",
     exitCodeList = {
         "0:WELL: the cluster is healthy",
