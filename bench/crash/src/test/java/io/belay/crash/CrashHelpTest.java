@@ -2,6 +2,9 @@ package io.belay.crash;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
+
 import io.belay.cli.Belay;
 import io.belay.cli.common.HelpGroup;
 import org.junit.jupiter.api.Test;
@@ -12,7 +15,9 @@ class CrashHelpTest
     @Test
     void shouldListTheCommandWithTheDemosInOneLineOf80Columns()
     {
-        final String help = Belay.commandLine().getUsageMessage();
+        final StringWriter out = new StringWriter();
+        Belay.commandLine().setOut(new PrintWriter(out)).execute("help");
+        final String help = out.toString();
 
         assertTrue(help.lines().dropWhile((line) -> !line.equals(HelpGroup.DEMOS.heading() + ":"))
             .takeWhile((line) -> !line.isEmpty())

@@ -216,7 +216,7 @@ public final class Belay implements Callable<Integer>
     private static CommandLine commandLine(final Predicate<String> isWanted, final String subcommand)
     {
         final CommandLine commandLine = new CommandLine(new Belay());
-        final CommandList commands = CommandList.installIn(commandLine);
+        final CommandList commands = new CommandList(commandLine);
         COMMANDS.forEach((group, types) -> types.stream()
             .filter((type) -> isWanted.test(nameOf(type)))
             .forEach((type) -> commands.add(
@@ -236,8 +236,10 @@ public final class Belay implements Callable<Integer>
         exitCodes.getCommandSpec().addOption(OptionSpec.builder("-h", "--help").usageHelp(true).hidden(true).build());
         exitCodes.getCommandSpec().usageMessage().synopsisHeading("").customSynopsis(ExitCodes.HELP.split("\n"));
         commands.add(HelpGroup.HELP, exitCodes);
+        HelpWrapper.installIn(commandLine);
         SavedDefaults.of(System.getenv()).install(commandLine);
         configureHeaders(commandLine);
+        commands.installInHelp();
         commandLine.setExecutionExceptionHandler((ex, failed, result) -> reportFailure(ex, failed.getErr()));
         commandLine.setParameterExceptionHandler((ex, args) -> reportUsageError(ex));
         commandLine.setExecutionStrategy(ArgumentGuard::execute);
@@ -289,7 +291,9 @@ public final class Belay implements Callable<Integer>
         final CommandLine help = commandLine.getSubcommands().get(HELP);
         if (null != help)
         {
-            help.getCommandSpec().usageMessage().header("Prints the help of a command.");
+            help.getCommandSpec().usageMessage().header("Describes all commands, or prints the help of one.")
+                .synopsisHeading("Usage: ")
+                .description("Prints the help of COMMAND. Without COMMAND, lists all commands with their descriptions.");
         }
     }
 
@@ -301,6 +305,11 @@ public final class Belay implements Callable<Integer>
         if (null != command.getParent())
         {
             usage.commandListHeading("%nCommands:%n");
+        }
+
+        if (0 < usage.footer().length && usage.footer()[0].startsWith("Exit status") && usage.footerHeading().isEmpty())
+        {
+            usage.footerHeading("%n");
         }
 
         command.getSubcommands().values().forEach(Belay::addSectionHeadings);
@@ -322,7 +331,7 @@ public final class Belay implements Callable<Integer>
             "unknown command '" + ((UnmatchedArgumentException)ex).getUnmatched().get(0) + "'" : ex.getMessage()));
         UnmatchedArgumentException.printSuggestions(ex, err);
         ArgumentGuard.printRemedy(ex, err);
-        err.print(refused.getHelp().fullSynopsis());
+        err.print(HelpWrapper.synopsis(refused.getHelp()));
         err.println("Run '" + refused.getCommandSpec().qualifiedName() + " --help' for more information.");
         err.flush();
 

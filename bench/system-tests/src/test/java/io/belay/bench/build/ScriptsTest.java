@@ -172,6 +172,8 @@ class ScriptsTest
 
             assertEquals(0, outcome.exitCode(), outcome.err());
             assertTrue(outcome.out().startsWith("Usage: scripts/belay " + command + " ["), outcome.out());
+            assertEquals(List.of(), outcome.out().lines().filter((line) -> line.length() > 80 || line.endsWith("-")).toList(),
+                "neither the text nor a terminal may break a line inside a name");
         }
 
         assertEquals(List.of(), system.calls());

@@ -1,6 +1,6 @@
 package io.belay.cli.common;
 
-/** The groups in which {@code belay --help} lists the commands, in the order of that list. */
+/** The groups in which {@code belay --help} and {@code belay help} list the commands, in the order of those lists. */
 public enum HelpGroup
 {
     SERVICES("Run services"),

@@ -8,7 +8,7 @@ public interface SubCommand
 {
     /**
      * Returns the group in which {@code belay --help} lists this command, unless the command is hidden. The first line of the
-     * command's {@code header} is its description in that list.
+     * command's {@code header} is its description in {@code belay help}.
      *
      * @return the command's group.
      */
