@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.belay.cli.Belay;
@@ -27,10 +29,11 @@ import io.belay.kv.Result;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Checks the reference pages of the manual against the code. With {@code -Dbelay.golden.write=true}, rewrites the generated parts
- * of {@code commands.md} and {@code settings.md} instead of comparing them.
+ * of {@code commands.md}, the pages in {@code commands} and {@code settings.md} instead of comparing them.
  */
 @Isolated("CommandReference changes the default locale")
 class ReferencePagesTest
@@ -52,14 +55,96 @@ class ReferencePagesTest
     @Test
     void shouldShowTheHelpOfEachCommand() throws IOException
     {
-        assertGenerated("commands.md", CommandReference.markdown());
+        final Map<String, String> pages = CommandReference.pages();
+        for (final Map.Entry<String, String> page : pages.entrySet())
+        {
+            assertGenerated(page.getKey(), page.getValue());
+        }
 
-        final String page = Files.readString(page("commands.md"));
         assertEquals(
-            CommandReference.withSubcommands(Belay.commandLine()).skip(1)
-                .map((command) -> "### " + command.getCommandSpec().qualifiedName()).sorted().toList(),
-            page.lines().filter((line) -> line.startsWith("### belay ")).sorted().toList());
-        assertTrue(page.contains("belay crash"), "the introduction must mention crash, which no package contains");
+            pages.keySet().stream().skip(1).map(ReferencePagesTest::page).sorted().toList(), PagesTest.pages(page("commands")));
+        final String index = Files.readString(page(CommandReference.INDEX));
+        assertTrue(index.contains("belay crash"), "the introduction must mention crash, which no package contains");
+    }
+
+    /** Compares the generated pages with the declarations of the commands, whereas the generator starts from their help. */
+    @Test
+    void shouldDocumentEachOptionAndExitStatusOfEachCommand()
+    {
+        final Map<String, String> pages = CommandReference.pages();
+        final String index = pages.get(CommandReference.INDEX);
+        final List<String> missing = new ArrayList<>();
+        for (final CommandLine command : CommandReference.withSubcommands(CommandReference.commandLine()).skip(1).toList())
+        {
+            final String name = command.getCommandSpec().qualifiedName();
+            final List<String> homes = pages.values().stream().filter((page) -> !section(page, name).isEmpty()).toList();
+            assertEquals(1, homes.size(), name);
+            assertTrue(index.contains("| [`" + name + "`](commands/"), name);
+
+            command.getCommandSpec().options().stream()
+                .filter((option) -> !option.hidden() && !isDocumented(option, section(homes.get(0), name), homes.get(0), index))
+                .forEach((option) -> missing.add(name + " " + option.longestName()));
+            command.getCommandSpec().usageMessage().exitCodeList().forEach((status, meaning) ->
+            {
+                if (!isDocumented(status.strip(), meaning.strip(), section(homes.get(0), name), index))
+                {
+                    missing.add(name + " " + status);
+                }
+            });
+
+            final String footerHome = linkedItems(section(homes.get(0), name), "Exit statuses").stream()
+                .map((item) -> item.split("`", -1)[1]).findFirst().orElse(name);
+            final String footer = String.join(" ", command.getCommandSpec().usageMessage().footer()).replace("%n", " ");
+            if (!oneLine(section(homes.get(0), footerHome)).contains(oneLine(footer.replace("%%", "%"))))
+            {
+                missing.add(name + " footer");
+            }
+        }
+
+        assertEquals(List.of(), missing);
+    }
+
+    private static boolean isDocumented(final OptionSpec option, final String section, final String page, final String index)
+    {
+        final String name = '`' + option.longestName() + '`';
+        final boolean isCommon =
+            CommandReference.HELP_OPTIONS.contains(option.longestName()) || linkedItems(section, "Common options").contains(name);
+
+        return describes(section, option) || (isCommon && describes(section(index, "Common options"), option)) ||
+            (linkedItems(section, "Shared options").contains(name) && describes(section(page, "Shared options"), option));
+    }
+
+    private static boolean isDocumented(final String status, final String meaning, final String section, final String index)
+    {
+        return oneLine(section).contains(oneLine(status + " " + meaning)) ||
+            (linkedItems(section, "Common exit statuses").contains(status) && index.contains("| " + status + " | " + meaning));
+    }
+
+    private static boolean describes(final String text, final OptionSpec option)
+    {
+        final String description = oneLine(String.join(" ", option.description()));
+
+        return Pattern.compile(Pattern.quote(option.longestName()) + "([=\\[]\\S*)? " + Pattern.quote(description))
+            .matcher(oneLine(text)).find();
+    }
+
+    /** Returns the options or statuses that the section of a command lists after the link with the given title. */
+    private static List<String> linkedItems(final String section, final String title)
+    {
+        return section.lines().filter((line) -> line.startsWith("- [" + title + "]"))
+            .flatMap((line) -> Stream.of(line.split(": ", 2)[1].split(", ", -1))).toList();
+    }
+
+    /** Returns the text under a second-level heading, or an empty string if the page lacks the heading. */
+    private static String section(final String page, final String heading)
+    {
+        return page.lines().dropWhile((line) -> !line.equals("## " + heading)).skip(1)
+            .takeWhile((line) -> !line.startsWith("## ")).collect(Collectors.joining("\n"));
+    }
+
+    private static String oneLine(final String text)
+    {
+        return text.replaceAll("\\s+", " ").strip();
     }
 
     private static void assertGenerated(final String name, final String generated) throws IOException
