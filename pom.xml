@@ -87,6 +87,8 @@
     <belay.test.pages/>
     <!-- The JVM flags for the scheduling priority of a module's tests. -->
     <belay.test.priority/>
+    <!-- The JVM flag for a Java agent that a module's tests need. -->
+    <belay.test.agent/>
     <!-- The number of JVM forks that run the tests of a module. More forks help where tests wait for a disk or another
          process. -->
     <belay.test.processes>1</belay.test.processes>
@@ -532,7 +534,7 @@
           <runOrder>alphabetical</runOrder>
           <!-- A media driver touches every page of its counters file at start-up: 48 MB by default, and 11 MB with this
                setting. -->
-          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.pages} ${belay.test.priority} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
+          <argLine>${belay.jvm.opens} ${belay.jvm.extra} ${belay.test.compiler} ${belay.test.pages} ${belay.test.priority} ${belay.test.agent} ${belay.test.language} -Dchronicle.analytics.disable=true -Dagrona.strict.alignment.checks=false -Daeron.counters.buffer.length=1m -Dsbe.enable.precedence.checks=true</argLine>
           <properties>
             <!-- On a separate thread, even a test that ignores interrupts times out. Only classes that ask for it run in
                  parallel. -->

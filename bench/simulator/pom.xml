@@ -16,6 +16,7 @@
     <!-- The simulator has its own clock, so its tests can use the CPU time that other tests leave. They run at nice level 10. -->
     <belay.test.priority>-XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=10 -XX:CompilerThreadPriority=10 -XX:VMThreadPriority=10 -XX:-PrintWarnings</belay.test.priority>
     <belay.test.timeout>20m</belay.test.timeout>
+    <belay.test.agent>-javaagent:target/belay-sim-agent.jar</belay.test.agent>
   </properties>
 
   <dependencies>
@@ -133,6 +134,29 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- The Java agent with which the tests plant faults in loaded classes. -->
+            <id>agent</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <classifier>agent</classifier>
+              <includes>
+                <include>**/FaultAgent.class</include>
+              </includes>
+              <archive combine.self="override">
+                <manifestEntries>
+                  <Premain-Class>io.belay.simulator.FaultAgent</Premain-Class>
+                  <Can-Redefine-Classes>true</Can-Redefine-Classes>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,7 +1,6 @@
 package io.belay.simulator;
 
 import java.lang.reflect.Constructor;
-import java.nio.file.Path;
 import java.util.function.Function;
 
 /**
@@ -51,26 +50,9 @@ final class FaultSearch implements Function<long[], String>
         return null;
     }
 
-    /**
-     * Searches for a planted fault in the mix or scenario that it names. A fault tests the simulator's own checks, so if an
-     * assertion of the product catches it first, the search continues from that seed without assertions.
-     */
-    static String find(final Path root, final PlantedFault fault, final long[] range)
-    {
-        final long end = range[0] + range[1];
-        final String found = find(new FaultyClasses(root, fault, true), fault, range);
-        if (null == found || !found.startsWith(Property.ASSERTED.toString()))
-        {
-            return found;
-        }
-
-        range[1] = end - range[0];
-
-        return find(new FaultyClasses(root, fault, false), fault, range);
-    }
-
+    /** Searches in the mix or scenario that a fault names, with the classes of a loader that already contains the fault. */
     @SuppressWarnings("unchecked")
-    static String find(final FaultyClasses classes, final PlantedFault fault, final long[] range)
+    static String find(final ClassLoader classes, final PlantedFault fault, final long[] range)
     {
         try
         {

@@ -74,7 +74,7 @@ final class FaultyClasses extends ClassLoader
     private static final StandardJavaFileManager FILES =
         null == COMPILER ? null : COMPILER.getStandardFileManager(null, null, null);
 
-    private final Map<String, byte[]> faulty = new HashMap<>();
+    private final Map<String, byte[]> faulty;
     /** Modules that this loader reloads. The others come from the parent, so they are loaded and JIT-compiled only once. */
     private final Set<String> reloaded = new HashSet<>(Set.of(SIMULATOR, NODE));
 
@@ -85,14 +85,14 @@ final class FaultyClasses extends ClassLoader
      */
     FaultyClasses(final Path root, final PlantedFault fault, final boolean withAssertions)
     {
-        super(FaultyClasses.class.getClassLoader());
-        final Map<String, String> sources = new LinkedHashMap<>();
-        for (final PlantedFault.Edit edit : fault.edits())
-        {
-            sources.put(edit.source(), edit.applyTo(sources.computeIfAbsent(edit.source(), (path) -> read(root, path))));
-        }
+        this(compile(root, fault), withAssertions);
+    }
 
-        compile(fault, sources);
+    /** @param faulty the class files that replace those of the product, by class name. */
+    FaultyClasses(final Map<String, byte[]> faulty, final boolean withAssertions)
+    {
+        super(FaultyClasses.class.getClassLoader());
+        this.faulty = faulty;
         faulty.keySet().forEach((name) -> reload(moduleOf(name)));
         clearAssertionStatus();
         setDefaultAssertionStatus(withAssertions);
@@ -127,21 +127,32 @@ final class FaultyClasses extends ClassLoader
         }
     }
 
-    private void compile(final PlantedFault fault, final Map<String, String> sources)
+    /** Returns the class files of the sources that a fault changes, by class name. */
+    static Map<String, byte[]> compile(final Path root, final PlantedFault fault)
     {
         if (null == COMPILER)
         {
             throw new IllegalStateException("planted faults need a JDK: this Java runtime has no compiler");
         }
 
+        final Map<String, String> sources = new LinkedHashMap<>();
+        for (final PlantedFault.Edit edit : fault.edits())
+        {
+            sources.put(edit.source(), edit.applyTo(sources.computeIfAbsent(edit.source(), (path) -> read(root, path))));
+        }
+
         final List<Source> units =
             sources.entrySet().stream().map((source) -> new Source(source.getKey(), source.getValue())).toList();
         final StringWriter complaints = new StringWriter();
-        if (!COMPILER.getTask(complaints, new Compiled(FILES), null,
-            List.of("-proc:none", "-nowarn", "-cp", classPath()), null, units).call())
+        final Compiled compiled = new Compiled(FILES);
+        // Strings are concatenated as in the build, so that unchanged code compiles to the same instructions.
+        if (!COMPILER.getTask(complaints, compiled, null,
+            List.of("-proc:none", "-nowarn", "-XDstringConcat=inline", "-cp", classPath()), null, units).call())
         {
             throw new IllegalStateException("fault " + fault.name() + " does not compile: " + complaints);
         }
+
+        return compiled.classFiles;
     }
 
     /** Builds the compiler's class path from the locations of loaded classes, because a test runner may hide its class path. */
@@ -200,9 +211,10 @@ final class FaultyClasses extends ClassLoader
         }
     }
 
-    private byte[] original(final String name) throws ClassNotFoundException
+    /** Returns the class file that the build has produced. */
+    static byte[] original(final String name) throws ClassNotFoundException
     {
-        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class"))
+        try (InputStream in = FaultyClasses.class.getClassLoader().getResourceAsStream(name.replace('.', '/') + ".class"))
         {
             if (null == in)
             {
@@ -234,8 +246,10 @@ final class FaultyClasses extends ClassLoader
         }
     }
 
-    private final class Compiled extends ForwardingJavaFileManager<JavaFileManager>
+    private static final class Compiled extends ForwardingJavaFileManager<JavaFileManager>
     {
+        private final Map<String, byte[]> classFiles = new HashMap<>();
+
         Compiled(final JavaFileManager files)
         {
             super(files);
@@ -255,7 +269,7 @@ final class FaultyClasses extends ClassLoader
                         @Override
                         public void close()
                         {
-                            faulty.put(name, toByteArray());
+                            classFiles.put(name, toByteArray());
                         }
                     };
                 }

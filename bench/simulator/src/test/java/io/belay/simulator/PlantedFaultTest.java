@@ -1,6 +1,7 @@
 package io.belay.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,11 +13,14 @@ import java.util.List;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the simulator detects every planted fault. Otherwise a run without violations would prove little. */
 @Tag("slow")
+@Isolated
 class PlantedFaultTest
 {
     private static final int SEED_COUNT = 1_000;
@@ -66,32 +70,53 @@ class PlantedFaultTest
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    void shouldFindAPlantedFaultWithinAThousandSeeds(final PlantedFault fault)
+    void shouldFindAPlantedFaultWithinAThousandSeeds(final PlantedFault fault) throws Exception
     {
         final long[] range = {fault.seed(), SEED_COUNT};
-        final String found = FaultSearch.find(Sources.root(), fault, range);
+        final String found = new FaultPlanter(fault).find(range);
 
         assertNotNull(found, fault::breaks);
         System.out.println(fault.name() + " found by seed " + range[0] + " of " + fault.where() + ": " + found);
     }
 
     @Test
-    void shouldReportAFailedAssertionAndThenThePropertyThatItsFaultBreaks()
+    void shouldReportAFailedAssertionAndThenThePropertyThatItsFaultBreaks() throws Exception
     {
-        final PlantedFault fault = PlantedFaults.named("acknowledge-alone-before-the-own-disk");
-        final String first = FaultSearch.find(new FaultyClasses(Sources.root(), fault, true), fault, new long[]{1, 10});
-        final String second = FaultSearch.find(Sources.root(), fault, new long[]{1, 10});
+        final FaultPlanter planter = new FaultPlanter(PlantedFaults.named("acknowledge-alone-before-the-own-disk"));
+        final String first = planter.find(new long[]{1, 10}, true);
+        final String second = planter.find(new long[]{1, 10});
 
         assertTrue(first.matches("ASSERTED .* the local journal has acknowledged only .*Quorum.advance.*"), first);
         assertTrue(second.startsWith("SANE "), second);
     }
 
     @Test
-    void shouldFindNothingWithoutAFault()
+    void shouldFindNothingWithoutAFault() throws Exception
     {
         final PlantedFault none = new PlantedFault("none", "nothing", Mix.TWO_WAY, 1, List.of(new PlantedFault.Edit(
             "Quorum.java", "return 0;", "return 0L;")));
 
-        assertEquals(null, FaultSearch.find(Sources.root(), none, new long[]{1, 10}));
+        assertEquals(null, new FaultPlanter(none).find(new long[]{1, 10}));
+    }
+
+    @Test
+    void shouldRemoveAFaultAfterItsSearch() throws Exception
+    {
+        final PlantedFault fault = PlantedFaults.named("ignore-the-token");
+        final Schedule schedule = Schedule.of(fault.seed(), (Mix)fault.where());
+        final long hash = SimRun.of(schedule, false).hash();
+        final FaultPlanter planter = new FaultPlanter(fault);
+
+        assertTrue(planter.changesOnlyMethodBodies());
+        assertNotNull(planter.find(new long[]{fault.seed(), SEED_COUNT}));
+        assertEquals(hash, SimRun.of(schedule, false).hash());
+    }
+
+    /** The first adds fields, and the second changes the value of a static field. */
+    @ParameterizedTest
+    @ValueSource(strings = {"check-the-lease-too-early", "allow-no-clock-drift"})
+    void shouldNotRedefineAClassWhoseFieldsChange(final String name)
+    {
+        assertFalse(new FaultPlanter(PlantedFaults.named(name)).changesOnlyMethodBodies());
     }
 }
