@@ -26,6 +26,7 @@ import io.belay.journal.tools.WalEntries;
 import io.belay.wire.Crc32c;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repairs cycle files under an open journal. */
+@Tag("slow")
 class CycleRepairTest
 {
     private static final int HEADER_OFFSET = 131_344;

@@ -21,6 +21,7 @@ import io.belay.journal.internal.SalvageReader;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The reuse of retired files. */
+@Tag("slow")
 class FileReuseTest
 {
     /** The first file is retired after two rolls, prepared after the third, and started by the fourth. */

@@ -18,12 +18,14 @@ import io.belay.support.internal.log.Loggers;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Repairs files with entries that no other replica has. The rig's peer supplies only live entries. */
+@Tag("slow")
 class LocalEntriesRepairTest
 {
     @TempDir

@@ -5,6 +5,7 @@ import io.belay.journal.internal.markets.MarketListFile;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The markets of a running gateway change. */
+@Tag("slow")
 class ChangingMarketsTest
 {
     private static final String UNKNOWN = "ERR no such stream";

@@ -23,6 +23,7 @@ import org.agrona.IoUtil;
 import org.agrona.collections.LongHashSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The journal tools tell files that retention deletes during a read from files that are lost. */
+@Tag("slow")
 class ConcurrentRetentionTest
 {
     private static final int FRAME_LENGTH = 4_000;
