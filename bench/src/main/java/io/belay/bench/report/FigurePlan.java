@@ -67,7 +67,7 @@ record FigurePlan(List<Block> blocks)
             }
             else
             {
-                throw new IllegalArgumentException("line " + (i + 1) + " starts no run, table or chart, and is no row of one");
+                throw new IllegalArgumentException("line " + (i + 1) + " is not a valid run, table, chart or row");
             }
         }
 

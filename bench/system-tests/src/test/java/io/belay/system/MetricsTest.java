@@ -207,7 +207,8 @@ class MetricsTest
     {
         final Path manual = Path.of("../../engine/docs");
         final List<Path> pages = new ArrayList<>(
-            Stream.of("guides/monitoring.md", "reference/alerts.md", "reference/status.md").map(manual::resolve).toList());
+            Stream.of("guides/monitoring.md", "reference/monitoring.md", "reference/alerts.md", "reference/status.md")
+                .map(manual::resolve).toList());
         try (Stream<Path> runbooks = Files.list(manual.resolve("runbooks")))
         {
             runbooks.forEach(pages::add);
