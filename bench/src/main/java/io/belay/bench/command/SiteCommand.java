@@ -47,7 +47,7 @@ public final class SiteCommand implements Callable<Integer>
 
     /** The checks keep a record of every write in memory. */
     private static final int HOURS_MAX = 8;
-    private static final String RELEASE_COMMIT = "f33dd25b";
+    private static final String RELEASE = "0.3.0";
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "5m", converter = Duration.class,
         description = "Time under load, from 1m to " + HOURS_MAX + "h. Its last fifth has no events. The start and the rebuild " +
@@ -149,12 +149,12 @@ public final class SiteCommand implements Callable<Integer>
     /** Builds version 0.3.0 unless that has been done before, and returns the directory of the build. */
     private static String buildRelease(final Path sourceTree) throws IOException, InterruptedException
     {
-        final Process script = new ProcessBuilder(sourceTree.resolve("scripts/baseline").toString(), RELEASE_COMMIT)
+        final Process script = new ProcessBuilder(sourceTree.resolve("scripts/baseline").toString(), RELEASE)
             .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         final String directory = new String(script.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         if (0 != script.waitFor())
         {
-            throw new IOException("--followers needs version 0.3.0, but 'scripts/baseline " + RELEASE_COMMIT + "' has failed");
+            throw new IOException("--followers needs version 0.3.0, but 'scripts/baseline " + RELEASE + "' has failed");
         }
 
         return directory;

@@ -11,9 +11,9 @@ import io.belay.bench.result.BenchFile.Figure;
  */
 public final class SpeedUps
 {
-    private static final String RELEASE = "4599dc31";
+    private static final String RELEASE = "0.2.0-2";
     private static final String OTHER_BASELINE = "baseline.other";
-    private static final String DEFAULTS_RELEASE = "f33dd25b";
+    private static final String DEFAULTS_RELEASE = "0.3.0";
     private static final String OTHER_DEFAULTS_BASELINE = "baseline.other.defaults";
 
     /** The start of the note of a target that does not refer to the run's baseline. */
@@ -35,7 +35,7 @@ public final class SpeedUps
         return new Figure(OTHER_DEFAULTS_BASELINE, round, 1, "", "the baseline is not release " + DEFAULTS_RELEASE);
     }
 
-    /** Returns a row that refers to release 4599dc31. */
+    /** Returns a row that refers to release 0.2.0-2. */
     static Goal goal(final Results results, final String name, final Bounds bounds, final PerRound ratios, final String missing)
     {
         final PerRound others = results.figure(OTHER_BASELINE);

@@ -214,7 +214,7 @@ class GoalsTest
         for (final Goal row : speedUpsAfterRound(1, 100))
         {
             assertEquals("unknown", row.met(), row::toString);
-            assertTrue(row.note().contains("scripts/baseline 4599dc31"), row::toString);
+            assertTrue(row.note().contains("scripts/baseline 0.2.0-2"), row::toString);
         }
 
         for (final Goal row : speedUpsAfterRound(2, 1.3))
