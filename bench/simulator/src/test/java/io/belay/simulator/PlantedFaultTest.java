@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,6 +103,7 @@ class PlantedFaultTest
     @Test
     void shouldRemoveAFaultAfterItsSearch() throws Exception
     {
+        assumeTrue(null != FaultAgent.instrumentation(), "this JVM has no FaultAgent, so each fault needs a new class loader");
         final PlantedFault fault = PlantedFaults.named("ignore-the-token");
         final Schedule schedule = Schedule.of(fault.seed(), (Mix)fault.where());
         final long hash = SimRun.of(schedule, false).hash();
