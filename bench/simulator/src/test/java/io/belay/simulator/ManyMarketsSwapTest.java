@@ -8,9 +8,11 @@ import java.util.function.Consumer;
 
 import io.belay.replication.MarketDefinition;
 import io.belay.replication.log.OwnerState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Swaps of so many markets that the nodes allow for each other's backlog. */
+@Tag("slow")
 class ManyMarketsSwapTest
 {
     private static final int MARKET_COUNT = 200;

@@ -2,6 +2,7 @@ package io.belay.runner;
 
 import io.belay.sbe.runner.Flag;
 import io.belay.sbe.runner.SessionCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -41,6 +42,7 @@ class SessionApplierTest
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseTheExcessOfTenThousandSessionsAndKeepTheOthers()
     {
         final long openCount = IntStream.range(0, 10_000).filter((i) -> 0 != replica.openAs("rival", "g" + i, 0)).count();
