@@ -1,7 +1,11 @@
 package io.belay.coordination.server;
 
+import static java.lang.System.Logger.Level.WARNING;
+
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +22,12 @@ import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.exceptions.AeronException;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.support.file.DurableFiles;
+import io.belay.support.internal.IoErrors;
+import io.belay.support.internal.log.Loggers;
+import io.belay.transport.Channels;
 
 /**
  * Prepares a coordinator's stored state before the coordinator rejoins the cluster.
@@ -28,6 +36,8 @@ import io.belay.support.file.DurableFiles;
  *     length of the diverged log for replication of its own entries, and respond to commands that are not on a majority.</li>
  * <li>If the leader has purged entries that the coordinator lacks, a snapshot is installed. Aeron Cluster does not do this
  *     itself, so the coordinator would never catch up.</li>
+ * <li>If the log ends inside one of its own frames or inside one of the leader's, it is replaced with a copy of the leader's.
+ *     Aeron Cluster could never continue it.</li>
  * </ul>
  */
 final class CoordinatorRejoin
@@ -35,6 +45,8 @@ final class CoordinatorRejoin
     private static final int ATTEMPTS_MAX = 3;
     private static final long INSTALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** A stream to which no coordinator subscribes. */
+    private static final int PROBE_STREAM_ID = 1299;
 
     private final GroupMembers members;
     private final GroupMembers.Member self;
@@ -75,6 +87,7 @@ final class CoordinatorRejoin
      */
     void prepare(final long timeoutNs, final BooleanSupplier isCancelled)
     {
+        boolean isBroken = false;
         for (int i = 0; i < ATTEMPTS_MAX && members.all().size() > 1; i++)
         {
             final RecordingLog.Entry last = lastTerm();
@@ -92,11 +105,20 @@ final class CoordinatorRejoin
                 if (startPosition <= endPosition &&
                     (null == last || (last.termBaseLogPosition <= endPosition && isReplayable(archive, last))))
                 {
-                    return;
+                    if (null == last ||
+                        (hasWholeFrames(archive, last.recordingId, endPosition) && canResumeAt(endPosition, leaderInfo)))
+                    {
+                        return;
+                    }
+
+                    isBroken = true;
+                    Loggers.of(Coordinator.class).log(WARNING, "WARNING coordinator " + self.name() + " cannot continue its " +
+                        "log at position " + endPosition + ", and replaces it with a copy of the leader's. No action is needed.");
                 }
 
                 deleteLogAndSnapshots(archive);
-                if (0 == startPosition)
+                // Aeron Cluster copies term by term, and would break the log again if the leader has a wrong term boundary.
+                if (0 == startPosition && !isBroken)
                 {
                     return; // The leader has the whole log, and Aeron Cluster replicates it.
                 }
@@ -128,6 +150,46 @@ final class CoordinatorRejoin
         }
     }
 
+    private boolean hasWholeFrames(final AeronArchive archive, final long recordingId, final long endPosition)
+    {
+        try
+        {
+            return RecordedFrames.areWhole(directory.archive(), recordingId, archive.getStartPosition(recordingId), endPosition);
+        }
+        catch (final NoSuchFileException | EOFException ignore)
+        {
+            return false;
+        }
+        catch (final IOException ex)
+        {
+            throw new CoordinatorRefusedException("coordinator " + self + " cannot read its log: " + IoErrors.describe(ex), ex);
+        }
+    }
+
+    /**
+     * Returns false if the position lies inside a committed frame of the leader's log. The local log has then diverged earlier
+     * than the leader has reported. The leader's archive checks the position when it starts a replay.
+     */
+    private boolean canResumeAt(final long position, final LeaderLogInfo leaderInfo)
+    {
+        if (Long.MAX_VALUE == leaderInfo.logEnd() || position >= leaderInfo.commitPosition())
+        {
+            return true;
+        }
+
+        try (AeronArchive archive = connectToLeader(leaderInfo))
+        {
+            archive.stopReplay(archive.startReplay(leaderInfo.recordingId(), position, FrameDescriptor.FRAME_ALIGNMENT,
+                Channels.udp(self.catchupEndpoint()), PROBE_STREAM_ID));
+
+            return true;
+        }
+        catch (final ArchiveException ex)
+        {
+            return !ex.getMessage().contains("does not point to a valid frame"); // Its error code has other causes too.
+        }
+    }
+
     private RecordingLog.Entry lastTerm()
     {
         if (!Files.exists(directory.cluster().resolve(RecordingLog.RECORDING_LOG_FILE_NAME)))
@@ -145,10 +207,20 @@ final class CoordinatorRejoin
      * Truncates the diverged tail and returns the end position of the log. The log may end before its newest term begins, if the
      * coordinator was killed while installing a snapshot.
      */
-    private static long truncateDivergedTail(final AeronArchive archive, final RecordingLog.Entry last,
+    private long truncateDivergedTail(final AeronArchive archive, final RecordingLog.Entry last,
         final LeaderLogInfo leaderInfo)
     {
         final long endPosition = null == last ? 0 : endPosition(archive, last.recordingId);
+        if (null != last && last.logPosition > leaderInfo.logEnd())
+        {
+            // Aeron Cluster would take the recorded end of this term for the start of the next, and report it to other members.
+            try (RecordingLog log = new RecordingLog(directory.cluster().toFile(), false))
+            {
+                log.commitLogPosition(last.leadershipTermId, AeronArchive.NULL_POSITION);
+                log.force(1);
+            }
+        }
+
         if (endPosition > leaderInfo.logEnd())
         {
             archive.truncateRecording(last.recordingId, leaderInfo.logEnd());
@@ -177,11 +249,16 @@ final class CoordinatorRejoin
     /** Returns the first position that the leader's log still contains. */
     private long startPosition(final LeaderLogInfo leaderInfo)
     {
-        try (AeronArchive archive = AeronArchive.connect(contexts.peerArchiveClient(aeron)
-            .controlRequestChannel("aeron:udp?endpoint=" + members.all().get(leaderInfo.leaderId()).archiveEndpoint())))
+        try (AeronArchive archive = connectToLeader(leaderInfo))
         {
             return archive.getStartPosition(leaderInfo.recordingId());
         }
+    }
+
+    private AeronArchive connectToLeader(final LeaderLogInfo leaderInfo)
+    {
+        return AeronArchive.connect(contexts.peerArchiveClient(aeron)
+            .controlRequestChannel("aeron:udp?endpoint=" + members.all().get(leaderInfo.leaderId()).archiveEndpoint()));
     }
 
     static List<Long> recordings(final AeronArchive archive)

@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.ClusterBackup;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -48,6 +51,40 @@ class CoordinatorRejoinTest
         IoUtil.delete(group.directoryOf("c3").resolve("archive").toFile(), false);
         group.start("c3");
         Await.until("c3 participates", () -> group.isParticipating("c3"));
+    }
+
+    /** Aeron Cluster copies the log term by term, and can neither end nor resume a copy inside a frame. */
+    @Test
+    void shouldJoinLeaderWhoseTermBeginsInsideFrame() throws IOException
+    {
+        group = new Group(3, directory).startAll();
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
+        group.running().forEach(group::stop);
+        final long end = Math.max(group.logEnd("c1"), group.logEnd("c2"));
+        for (final String name : List.of("c1", "c2"))
+        {
+            group.endLastTerm(name, end + FrameDescriptor.FRAME_ALIGNMENT);
+        }
+
+        group.start("c1");
+        group.start("c2");
+        replace("c3");
+
+        // The copy must also serve the other members, whichever of them is the next leader.
+        for (final String name : List.of("c1", "c2"))
+        {
+            group.stop(name);
+            replace(name);
+        }
+    }
+
+    private void replace(final String name) throws IOException
+    {
+        IoUtil.delete(group.directoryOf(name).toFile(), false);
+        group.leader(group.log());
+        group.start(name);
+        Await.until(name + " participates", () -> group.isParticipating(name), group::errors);
+        group.awaitState(name, (state) -> 1 == state.permits().get("BTC-USD").nodeId());
     }
 
     /** Aeron Cluster would not start without the listed snapshot. */

@@ -1,6 +1,7 @@
 package io.belay.coordination.server;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,8 +22,10 @@ import java.util.stream.IntStream;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
+import io.aeron.cluster.RecordingLog;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.belay.coordination.CoordinationState;
 import io.belay.coordination.CoordinatorArbiter;
 import io.belay.coordination.cluster.GroupMembers;
@@ -34,6 +37,7 @@ import io.belay.transport.AeronStreams;
 import io.belay.transport.Await;
 import io.belay.transport.SteadyEpochClock;
 import io.belay.transport.UdpPorts;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
@@ -141,6 +145,49 @@ final class Group implements AutoCloseable
     void stop(final String name)
     {
         running.remove(name).close();
+    }
+
+    /** Returns the end position of a stopped member's log, which must be its first recording and have one segment. */
+    long logEnd(final String name) throws IOException
+    {
+        final UnsafeBuffer segment = new UnsafeBuffer(Files.readAllBytes(directoryOf(name).resolve("archive/0-0.rec")));
+        int end = 0;
+        while (0 != segment.getInt(end))
+        {
+            end += BitUtil.align(segment.getInt(end), FrameDescriptor.FRAME_ALIGNMENT);
+        }
+
+        return end;
+    }
+
+    /**
+     * Records the end of a stopped member's last term, as Aeron Cluster does once it has copied or truncated that term.
+     *
+     * @return the id of the term.
+     */
+    long endLastTerm(final String name, final long position)
+    {
+        try (RecordingLog log = recordingLog(name))
+        {
+            final long term = log.findLastTerm().leadershipTermId;
+            log.commitLogPosition(term, position);
+
+            return term;
+        }
+    }
+
+    /** Returns the position at which a term begins, according to a member's recording log. */
+    long termBase(final String name, final long term)
+    {
+        try (RecordingLog log = recordingLog(name))
+        {
+            return log.getTermEntry(term).termBaseLogPosition;
+        }
+    }
+
+    private RecordingLog recordingLog(final String name)
+    {
+        return new RecordingLog(directoryOf(name).resolve("cluster").toFile(), false);
     }
 
     Set<String> running()

@@ -9,6 +9,7 @@ import static io.belay.coordination.server.Group.releaseForBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Set;
@@ -116,15 +117,45 @@ class UncommittedTailTest
 
     /** Otherwise Aeron Cluster truncates the log after the leader has counted it. */
     @Test
-    void shouldTruncateEntriesUnknownToLaterLeader()
+    void shouldTruncateEntriesUnknownToLaterLeader() throws IOException
     {
         group = new Group(3, directory).startAll();
         final CoordinatorLog log = group.log();
-        final String first = group.leader(log);
-        final Iterator<String> others = without(first).iterator();
+        final String first = stopAllWithUncommittedTail(log);
+        final long term = group.endLastTerm(first, group.logEnd(first));
+        without(first).forEach(group::start);
+        final String second = group.leader(log);
+        group.errors().clear();
+        group.start(first);
+        Await.until("the former leader participates", () -> group.isParticipating(first));
+        assertFalse(group.errors().stream().anyMatch((error) -> error.contains("Truncating Cluster Log")),
+            () -> String.join("\n", group.errors()));
+        assertEquals(group.termBase(second, term + 1), group.termBase(first, term + 1));
+    }
+
+    /** The leader's recording log is wrong, so the rejoining member does not learn that its tail has diverged. */
+    @Test
+    void shouldCopyLogWhenOwnLogEndsInsideFrameOfLeader() throws IOException
+    {
+        group = new Group(3, directory).startAll();
+        final CoordinatorLog log = group.log();
+        final String first = stopAllWithUncommittedTail(log);
+        final long end = group.logEnd(first);
+        without(first).forEach((name) -> group.endLastTerm(name, end));
+        without(first).forEach(group::start);
+        Group.fill(log, (int)(end / 1_000));
+        group.start(first);
+        Await.until("the former leader participates", () -> group.isParticipating(first));
+    }
+
+    /** Returns the name of the leader, which alone has the last entries of its log. */
+    private String stopAllWithUncommittedTail(final CoordinatorLog log)
+    {
+        final String leader = group.leader(log);
+        final Iterator<String> others = without(leader).iterator();
         final String deaf = others.next();
         group.stop(deaf);
-        try (AgentRunner voice = start(new LongLog(group, deaf, first)))
+        try (AgentRunner voice = start(new LongLog(group, deaf, leader)))
         {
             group.stop(others.next());
             final long startNs = System.nanoTime();
@@ -132,14 +163,9 @@ class UncommittedTailTest
             assertFalse(voice.isClosed());
         }
 
-        group.stop(first);
-        without(first).forEach(group::start);
-        group.leader(log);
-        group.errors().clear();
-        group.start(first);
-        Await.until("the former leader participates", () -> group.isParticipating(first));
-        assertFalse(group.errors().stream().anyMatch((error) -> error.contains("Truncating Cluster Log")),
-            () -> String.join("\n", group.errors()));
+        group.stop(leader);
+
+        return leader;
     }
 
     private Set<String> without(final String name)
