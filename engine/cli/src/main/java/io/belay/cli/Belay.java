@@ -64,6 +64,7 @@ import io.belay.node.ConfigException;
 import io.belay.node.NodeRefusedException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ProductVersion;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.process.StandardOutput;
 import io.belay.support.process.StopSignal;
@@ -84,8 +85,6 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -351,7 +350,7 @@ public final class Belay implements Callable<Integer>
             err.println(ProcessLog.stackTrace("", ex));
         }
 
-        err.println("belay: " + TerminalText.of(messageOf(ex)));
+        err.println("belay: " + TerminalText.of(IoErrors.describe(ex)));
         err.flush();
 
         return code;
@@ -432,17 +431,6 @@ public final class Belay implements Callable<Integer>
     {
         return null != ex && (ex instanceof AccessDeniedException || ex instanceof DriverRefusedException ||
             isLocalAccessFailure(ex.getCause()));
-    }
-
-    /** Returns the text to print for an exception. The message of a file system exception is little more than a path. */
-    private static String messageOf(final Exception ex)
-    {
-        if (ex instanceof NoSuchFileException)
-        {
-            return "no such file or directory: " + ex.getMessage();
-        }
-
-        return null == ex.getMessage() || ex instanceof FileSystemException ? ex.toString() : ex.getMessage();
     }
 
     /**

@@ -12,6 +12,7 @@ import io.belay.files.pull.DownloadCounter;
 import io.belay.files.pull.FileDownloader;
 import io.belay.files.pull.PublishedFilesBackup;
 import io.belay.files.store.RateLimiter;
+import io.belay.support.internal.IoErrors;
 
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -159,7 +160,8 @@ final class DownloadSession implements SupervisedWorker.Session
         catch (final IOException ex)
         {
             worker.logger().log(WARNING,
-                "cannot register the files directory with the node, so 'belay metrics' will not report downloads: " + ex);
+                "cannot register the files directory with the node, so 'belay metrics' will not report downloads: " +
+                IoErrors.describe(ex));
         }
     }
 

@@ -24,6 +24,7 @@ import io.belay.files.pull.Manifest;
 import io.belay.journal.SnapshotException;
 import io.belay.journal.SnapshotFiles;
 import io.belay.journal.StoredSnapshot;
+import io.belay.support.internal.IoErrors;
 import io.belay.transfer.ReceiverConfig;
 import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
@@ -91,7 +92,7 @@ final class KnownAnnouncements implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException("cannot write the log of file announcements: " + ex.getMessage(), ex);
+            throw new UncheckedIOException("cannot write the log of file announcements: " + IoErrors.describe(ex), ex);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.belay.files;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 import io.belay.fanout.ReaderException;
 import io.belay.files.cold.ForeignStoreException;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
 import io.belay.support.thread.Interrupts;
@@ -97,7 +97,7 @@ final class SupervisedWorker
     static String describe(final Exception failure)
     {
         return failure instanceof NoSuchFileException ? "no such file or object: " + failure.getMessage() :
-            failure instanceof FileSystemException || null == failure.getMessage() ? failure.toString() : failure.getMessage();
+            IoErrors.describe(failure);
     }
 
     /** Sleeps for the given time, or until the worker is asked to stop. */

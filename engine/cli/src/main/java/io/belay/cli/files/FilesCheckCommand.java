@@ -28,6 +28,7 @@ import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.node.Settings;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.config.FilesKeys;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
 import org.agrona.concurrent.SystemNanoClock;
@@ -39,7 +40,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -338,7 +338,7 @@ final class FilesCheckCommand implements Callable<Integer>
         }
         catch (final IOException ex)
         {
-            point = RecoveryPoint.unknown(ex instanceof FileSystemException ? ex.toString() : ex.getMessage());
+            point = RecoveryPoint.unknown(IoErrors.describe(ex));
         }
 
         printMarket(market, point, firstTxid, listing);

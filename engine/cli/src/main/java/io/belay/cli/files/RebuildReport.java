@@ -13,12 +13,12 @@ import io.belay.journal.HlcText;
 import io.belay.journal.internal.markets.MarketList;
 import io.belay.journal.internal.markets.MarketRecord;
 import io.belay.kv.backup.StoreCut;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.text.Line;
 import io.belay.wire.MarketId;
 import picocli.CommandLine;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -63,7 +63,7 @@ final class RebuildReport
     {
         if (null != plan.listingFailure())
         {
-            warn("WARNING only the configured or named markets are planned: " + messageOf(plan.listingFailure()));
+            warn("WARNING only the configured or named markets are planned: " + IoErrors.describe(plan.listingFailure()));
         }
 
         for (final PlannedMarket market : plan.markets().values())
@@ -71,7 +71,8 @@ final class RebuildReport
             plan(market, acceptsLoss);
         }
 
-        plan.failures().forEach((market, failure) -> warn("market '" + market + "' cannot be rebuilt: " + messageOf(failure)));
+        plan.failures().forEach((market, failure) ->
+            warn("market '" + market + "' cannot be rebuilt: " + IoErrors.describe(failure)));
         warnAboutMarkets("", plan.createdLater(),
             " had no entry yet at the time of --to, and will begin with txid 1 if configured");
         warnAboutMarkets(acceptsLoss ? "WARNING " : "", acceptsLoss || !configured.isEmpty() ? plan.leftOut() : List.of(),
@@ -110,12 +111,6 @@ final class RebuildReport
         {
             warn(before + String.join(", ", markets) + after);
         }
-    }
-
-    /** Returns the text to print for a failure. The message of a file system exception is little more than a path. */
-    private static String messageOf(final IOException failure)
-    {
-        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
     }
 
     private void plan(final PlannedMarket market, final boolean acceptsLoss) throws IOException
@@ -255,7 +250,7 @@ final class RebuildReport
 
     void uncheckedFiles(final IOException failure)
     {
-        warn("WARNING cannot check whether the cold tier has all published files: " + messageOf(failure));
+        warn("WARNING cannot check whether the cold tier has all published files: " + IoErrors.describe(failure));
     }
 
     void refused(final RebuildPlan plan)

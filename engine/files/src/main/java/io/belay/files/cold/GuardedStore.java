@@ -6,6 +6,7 @@ import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.internal.log.Loggers;
 import io.belay.wire.MarketId;
 
@@ -170,7 +171,7 @@ public final class GuardedStore implements SegmentStore
         {
             if (!isRefusalLogged)
             {
-                log.log(WARNING, "WARNING old objects are not pruned because a delete was refused: " + ex.getMessage() +
+                log.log(WARNING, "WARNING old objects are not pruned because a delete was refused: " + IoErrors.describe(ex) +
                     ". Uploads continue. For a write-once object store, set belay.files.cold.snapshots=0");
             }
 

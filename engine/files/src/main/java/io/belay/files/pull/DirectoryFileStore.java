@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
@@ -27,6 +26,7 @@ import io.belay.files.store.Directories;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.Sha256;
 import io.belay.support.file.DurableFiles;
+import io.belay.support.internal.IoErrors;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -300,7 +300,7 @@ public final class DirectoryFileStore implements LocalFileStore
         private UncheckedIOException storageError(final IOException cause)
         {
             return new UncheckedIOException("the file cannot be stored in " + directory + ": " +
-                (cause instanceof FileSystemException ? cause : cause.getMessage()), cause);
+                IoErrors.describe(cause), cause);
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.belay.files.pull;
 
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystemException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -16,6 +15,7 @@ import java.util.stream.IntStream;
 
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerDownload;
+import io.belay.support.internal.IoErrors;
 import org.agrona.CloseHelper;
 
 /**
@@ -236,7 +236,7 @@ final class DownloadWorker implements AutoCloseable
         catch (final ExecutionException ex)
         {
             final Throwable cause = ex.getCause();
-            coldTierError = cause instanceof FileSystemException ? cause.toString() : cause.getMessage();
+            coldTierError = IoErrors.describe(cause);
             endAttempt(nowNs);
         }
         catch (final InterruptedException ex)

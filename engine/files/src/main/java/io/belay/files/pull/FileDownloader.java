@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 
 import io.belay.files.peer.Peer;
 import io.belay.files.peer.PeerDownload;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.internal.log.Loggers;
 import org.agrona.CloseHelper;
 
@@ -160,7 +161,7 @@ public final class FileDownloader implements AutoCloseable
         }
         catch (final UncheckedIOException ex)
         {
-            errorLog.log(WARNING, "'" + removal.name() + "' could not be removed: " + ex.getMessage());
+            errorLog.log(WARNING, "'" + removal.name() + "' could not be removed: " + IoErrors.describe(ex));
         }
     }
 

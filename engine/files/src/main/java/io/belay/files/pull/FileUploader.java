@@ -3,7 +3,6 @@ package io.belay.files.pull;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.LinkOption;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoreUnavailableException;
 import io.belay.files.store.StoredObject;
 import io.belay.journal.Sha256;
+import io.belay.support.internal.IoErrors;
 import io.belay.support.internal.log.Loggers;
 
 import static java.lang.System.Logger.Level.WARNING;
@@ -153,7 +153,7 @@ public final class FileUploader
         catch (final IOException ex)
         {
             isListed = false;
-            backup.onError("the published files in " + store + " cannot be listed: " + describe(ex));
+            backup.onError("the published files in " + store + " cannot be listed: " + IoErrors.describe(ex));
             backup.onListing(null);
             throw ex;
         }
@@ -257,7 +257,7 @@ public final class FileUploader
     private void onFailure(final Announcement file, final IOException failure, final int failures, final long nowNs)
         throws IOException
     {
-        final String text = "'" + file.name() + "' was not uploaded: " + describe(failure);
+        final String text = "'" + file.name() + "' was not uploaded: " + IoErrors.describe(failure);
         backup.onError(text);
         if (failure instanceof StoreUnavailableException)
         {
@@ -274,10 +274,5 @@ public final class FileUploader
         {
             log.log(WARNING, text);
         }
-    }
-
-    private static String describe(final IOException failure)
-    {
-        return failure instanceof FileSystemException ? failure.toString() : failure.getMessage();
     }
 }
