@@ -2,6 +2,7 @@ package io.belay.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.belay.kv.wire.StoreFormat;
 import io.belay.transport.Await;
 
 import java.util.List;
@@ -35,6 +36,17 @@ public final class UnusualClients
             store.connection.session() + current.version(), plan.moves(), plan.ruleChange, ShardOperation.Progress.NONE));
 
         store.connection.call(store.connection.first, (commands) -> commands.addFrame(ControlFrames.replaceMap(request)));
+    }
+
+    /** Writes the first frame to a spare market, as a range mover does that dies before it has begun its transfer. */
+    public static void abandonDestination(final BelayStore store, final String market)
+    {
+        final Connection connection = store.connection;
+        final ShardConnection shard = connection.router.shard(market);
+        Await.until("the market is open", () -> store.await(0) >= 0 && shard.log.open());
+        assertEquals(Result.DONE, connection.call(() ->
+            connection.cycle.commands.track(shard, shard.pendingCommands.addFrame(ControlFrames.create()))).result());
+        assertEquals(Result.DONE, StoreUpgrade.upgrade(connection, shard, StoreFormat.NEWEST).result());
     }
 
     /** Runs a task while a client with a session id of version 0.2 is connected. */

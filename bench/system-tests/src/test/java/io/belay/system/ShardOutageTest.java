@@ -7,6 +7,7 @@ import static io.belay.fixture.Cluster.STORE;
 import static io.belay.fixture.StoreCalls.bytes;
 import static io.belay.fixture.StoreCalls.change;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.fixture.Cluster;
@@ -14,6 +15,8 @@ import io.belay.kv.Batch;
 import io.belay.kv.BelayStore;
 import io.belay.kv.Range;
 import io.belay.kv.Result;
+import io.belay.kv.StoreException;
+import io.belay.kv.UnusualClients;
 import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +42,30 @@ class ShardOutageTest
 
     private final Map<Long, Result> results = new HashMap<>();
     private BelayStore store;
+
+    @Test
+    void shouldNotTakeASpareMarketForTheStoreWhileTheFirstShardIsDown(@TempDir final Path directory)
+    {
+        try (Cluster cluster = Cluster.withDriver(directory).withStore(STORE, "second").withGamma()
+            .with("belay.market.second.owner", GAMMA).with("belay.market.second.standby", ALPHA))
+        {
+            List.of(BETA, GAMMA, ALPHA).forEach(cluster::start);
+            List.of(ALPHA, GAMMA).forEach(cluster.stores()::serve);
+            store = cluster.stores().connect(STORE);
+            store.put("a", "1");
+            UnusualClients.abandonDestination(store, "second");
+            cluster.stores().stop(ALPHA);
+
+            final BelayStore newcomer =
+                cluster.stores().connect(cluster.stores().context(STORE).timeoutNs(TimeUnit.SECONDS.toNanos(2)));
+            assertEquals(Result.NO_STORE, assertThrows(StoreException.class, () -> newcomer.get("a")).result());
+            assertThrows(StoreException.class, () -> newcomer.put("b", "2"));
+
+            cluster.stores().serve(ALPHA);
+            change(store, (planner) -> planner.split(bytes("m"), "second"));
+            assertEquals("[a=1]", store.scan(Range.all()).toString());
+        }
+    }
 
     @Test
     void shouldServeTheHealthyShardToConnectedAndNewClients(@TempDir final Path directory)

@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import io.belay.kv.wire.Holding;
+import io.belay.kv.wire.RangeMap;
 import io.belay.kv.wire.RangeTable;
 import io.belay.sbe.kv.ReadMode;
 import io.belay.sbe.kv.ReadSubject;
@@ -14,6 +16,7 @@ final class CachedRangeTable
 {
     private static final long BACKOFF_NS_MIN = TimeUnit.MICROSECONDS.toNanos(250);
     private static final long BACKOFF_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final RangeTable NO_KEYS = new RangeTable(0, 0, RangeMap.of(Holding.NONE));
 
     private final ShardConnection shard;
     private final ShardRouter router;
@@ -60,7 +63,7 @@ final class CachedRangeTable
             return;
         }
 
-        final RangeTable received = RangeTable.decode(request.record());
+        final RangeTable received = decode(request.record());
         final boolean isNew = null != received && !received.equals(table);
         backoffNs = isNew ? 0 : Math.min(BACKOFF_NS_MAX, Math.max(BACKOFF_NS_MIN, 2 * backoffNs));
         receivedNs = nowNs;
@@ -74,6 +77,14 @@ final class CachedRangeTable
             waiters.clear();
             due.forEach(Runnable::run);
         }
+    }
+
+    /** A spare market that has frames but has never begun a transfer claims all keys, like a store with one shard. */
+    private RangeTable decode(final byte[] bytes)
+    {
+        final RangeTable decoded = RangeTable.decode(bytes);
+
+        return null != decoded && 0 == decoded.version() && router.first != shard ? NO_KEYS : decoded;
     }
 
     void doWork(final long nowNs)
