@@ -390,6 +390,7 @@ class NodeRepairTest
             Await.until("all frames are read", () ->
             {
                 reader.poll((frame) -> txids.add(frame.txid()), count);
+                assertEquals(ALPHA, reader.nodeName(), "a repair must not look like a stopped node");
 
                 return txids.size() >= count;
             });

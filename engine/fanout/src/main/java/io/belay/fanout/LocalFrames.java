@@ -376,7 +376,7 @@ final class LocalFrames implements FrameSource
     {
         try
         {
-            if (null == log && !reconnect())
+            if (null == log && !reconnectIfDue())
             {
                 return 0;
             }
@@ -550,20 +550,26 @@ final class LocalFrames implements FrameSource
 
         if (!isBusy && (log.isRepaired() || nowNs - lastHeartbeatNs > HEARTBEAT_TIMEOUT_NS || !nodes.isCurrent(live)))
         {
+            final boolean isRepaired = log.isRepaired();
             log.close();
             log = null;
+            if (isRepaired)
+            {
+                reconnect(nowNs); // The node has not stopped, so the application must not see the reader without one.
+            }
         }
     }
 
-    /** Tries to connect to another node, or to the same node after a restart. Returns false if none is available yet. */
-    private boolean reconnect()
+    private boolean reconnectIfDue()
     {
         final long nowNs = System.nanoTime();
-        if (nowNs - checkedNs < LIVENESS_CHECK_INTERVAL_NS / 10)
-        {
-            return false;
-        }
 
+        return nowNs - checkedNs >= LIVENESS_CHECK_INTERVAL_NS / 10 && reconnect(nowNs);
+    }
+
+    /** Tries to connect to another node, or to the same node after a restart. Returns false if none is available yet. */
+    private boolean reconnect(final long nowNs)
+    {
         checkedNs = nowNs;
         try
         {
