@@ -109,6 +109,23 @@ class FollowerStatusTest
     }
 
     @Test
+    void shouldNotCallSwapPlannedIfStandbyIsDownAfterRestart()
+    {
+        final RunningNode gamma = cluster.start(GAMMA);
+        final RunningNode beta = cluster.start(BETA);
+        final RunningNode alpha = cluster.start(ALPHA);
+        await(0, "\ngamma +" + BTC + " +FOLLOWING", () -> status(ALPHA));
+        gamma.crash();
+        alpha.crash();
+        beta.crash();
+
+        cluster.start(GAMMA);
+        cluster.start(ALPHA);
+        final String events = await(0, "swap .*beta is no longer a replica", () -> events(ALPHA));
+        assertTrue(events.contains("beta was unavailable"), events);
+    }
+
+    @Test
     void shouldNotCountAPlannedSwapAndShouldNoticeTheLossOfTheOwner()
     {
         cluster.start(GAMMA);

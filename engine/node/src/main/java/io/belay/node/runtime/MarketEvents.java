@@ -252,7 +252,10 @@ final class MarketEvents implements OwnerEvents
         final int formerOwnerId = chain.ownerNodeId(previous);
         final int replacedId = market.view.ownerNodeId() == formerOwnerId ? chain.standbyNodeId(previous) : formerOwnerId;
         final boolean isUnplanned = market.hasLostReplica && !market.view.hasAnnouncedStop(replacedId);
-        final String cause = isUnplanned ? nameOf(replacedId) + " has failed or was slow" : "a planned change";
+        // A standby that was already down when this node started has not been seen to fail.
+        final boolean isAbsent = !market.view.isReachable(replacedId) && !market.view.hasAnnouncedStop(replacedId);
+        final String cause = isUnplanned ? nameOf(replacedId) + " has failed or was slow" :
+            isAbsent ? nameOf(replacedId) + " was unavailable" : "a planned change";
         logEvent(market, Event.Kind.SWAP, nameOf(chain.standbyNodeId(newest)) + " is the standby, and " + nameOf(replacedId) +
             " is no longer a replica", cause, pauseNs);
         if (isUnplanned)
