@@ -204,7 +204,7 @@ final class FigurePages
             "| Measurement | Result | Spread | Target |\n|---|---|---|---|\n" +
             rows.stream().map((row) -> "| " + String.join(" | ", row.label(),
                 row.valueText() + (row.isPeerFaster() ? ", **the other is faster**" : ""),
-                Double.isNaN(row.spread()) ? "" : NumberText.percent(row.spread()),
+                Double.isNaN(row.spread()) || 0 == row.value() ? "" : NumberText.percent(row.spread()),
                 row.targetText() + (row.isMissed() ? ", **missed**" : "")) + " |\n").collect(Collectors.joining());
     }
 

@@ -89,7 +89,7 @@ public final class BenchScreen
 
     private static String measured(final Goal goal, final String format, final double value)
     {
-        return 0 == goal.rounds() ? "-" : String.format(Locale.ROOT, format, value);
+        return 0 == goal.rounds() || Double.isInfinite(value) ? "-" : String.format(Locale.ROOT, format, value);
     }
 
     private static String number(final double value)

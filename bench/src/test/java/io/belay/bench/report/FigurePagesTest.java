@@ -124,6 +124,7 @@ class FigurePagesTest
             | Latency against the cluster | 0.25 × | 0 % |  |
             | Listed | 2.00 × | 10 % | ≥ 1.5 × |
             | missed, not listed | 1.20 s |  | ≤ 250 ms, **missed** |
+            | zero in most rounds | 0 |  | ≤ 1 × |
 
             <!-- end of figures -->
             """), page);
@@ -201,6 +202,7 @@ class FigurePagesTest
         final List<Goal> goals = List.of(
             new Goal("met: listed", 2, 0.1, "x", 3, 1.5, 3, false, Goal.MUST, null),
             new Goal("missed, not listed", 1200, 0, "ms", 1, 250, 20, true, Goal.MISSED, null),
+            new Goal("zero in most rounds", 0, Double.POSITIVE_INFINITY, "x", 3, 1, 1, true, Goal.MUST, null),
             new Goal("unmeasured", 0, 0, "x", 0, 1, 1, true, Goal.UNKNOWN, "not measured"));
         final Environment machine = new Environment(2, cpu, 1L << 34, "Linux 6.18.0", "none", "none", "OpenJDK 17", List.of(),
             "data", "ext4 on /dev/vda", "write back", "dev", commit, "1.51.0");
