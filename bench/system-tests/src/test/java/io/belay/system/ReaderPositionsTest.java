@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -333,7 +334,8 @@ class ReaderPositionsTest
             {
                 readUntil(reader, "BTC-USD jumps, ANOTHER_HISTORY", "ETH-USD 2");
                 assertEquals(List.of("1", "2"), receivedOf(ETH));
-                assertEquals(2, reader.positions().get(BTC).txid());
+                Await.until("the position has the last txid", () -> 0 == reader.poll((frame) -> fail(frame.market()), 10) &&
+                    2 == reader.positions().get(BTC).txid(), () -> reader.positions().toString());
                 assertEquals(1, receivedOf(BTC).size());
             }
         }

@@ -412,6 +412,11 @@ final class FollowedMarket
                 lastHlc = hlc;
                 count++;
             }
+            else if (0 == epoch && 0 != position && next == position + 1)
+            {
+                // The txid of a live start can lag behind its position, and an idle market has no frame that would correct it.
+                txid = Entry.txidBefore(buffered.buffer(), buffered.offset());
+            }
 
             isMatched = true;
             isPositionUnknown = false;

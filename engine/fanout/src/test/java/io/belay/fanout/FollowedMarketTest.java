@@ -313,6 +313,25 @@ class FollowedMarketTest
         assertEquals(ReaderException.Code.ANOTHER_HISTORY, refusal().code());
     }
 
+    /** A live reader starts from the owner's watermarks, whose txid lags behind until the market's next entry. */
+    @Test
+    void shouldCorrectTheTxidOfALiveStartInAnIdleMarket()
+    {
+        followed.begin(new ReadPosition(0, 3, 1));
+        take(log.epochStart(ALPHA));
+        take(log.frame("a"));
+        take(log.frame("b"));
+        take(log.ceilingLease(1));
+        commit(4);
+
+        assertEquals(List.of(), deliver());
+        assertEquals(new ReadPosition(0, 3, 2), followed.position());
+
+        take(log.frame("c"));
+        commit(5);
+        assertEquals(List.of("3 c"), deliver());
+    }
+
     /** A frame that the handler refuses is delivered again. */
     @Test
     void shouldDeliverFirstRetainedFrameAfterBackPressure()
