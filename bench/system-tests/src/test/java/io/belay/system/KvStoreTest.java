@@ -37,7 +37,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -183,6 +182,8 @@ class KvStoreTest
     {
         final long first = store.put("one/a", "1");
         final long second = store.put("one/a", "");
+        // This view includes the whole millisecond, so the delete must not be sent before the read has ended.
+        assertEquals("", store.at(Timestamps.instant(second)).get("one/a").text());
         assertTrue(store.exists("one/a"));
         assertTrue(store.delete("one/a"));
         assertFalse(store.delete("one/a"));
@@ -192,7 +193,6 @@ class KvStoreTest
         assertEquals("1", store.at(second - 1).get("one/a").text());
         assertEquals(first, store.at(first).get("one/a").timestamp());
         assertEquals("", store.at(second).get("one/a").text());
-        assertEquals("", store.at(Timestamps.instant(second)).get("one/a").text());
         assertEquals(second, store.at(second).newestTimestamp(bytes("one/a")));
         assertTrue(store.current().newestTimestamp(bytes("one/a")) > second);
         assertEquals(0, store.current().newestTimestamp(bytes("one/never")));
@@ -722,19 +722,32 @@ class KvStoreTest
             BelayReader other = BelayReader.connect(context.markets(BTC));
             AgentReader reader = new AgentReader(context.markets(BTC), sleeper))
         {
-            final Predicate<Runnable> isWokenBy = (write) ->
-            {
-                Await.until("it sleeps", () -> IntStream.range(0, 3).allMatch((i) -> isAsleep(sleeper)));
-                write.run();
-
-                return !isAsleep(sleeper);
-            };
-
-            Await.until("it is woken", () -> isWokenBy.test(() -> orders.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8)));
+            Await.until("it is woken", () -> isWoken(sleeper, () -> orders.appendAndAwait(new UnsafeBuffer(new byte[8]), 0, 8)));
             Await.until("it reads", () -> reader.poll((frame) -> {}, 10) > 0);
             Await.until("the other one reads", () -> other.poll((frame) -> {}, 10) > 0);
-            Await.until("the thread stays asleep", () -> !isWokenBy.test(() -> small.exists("a")));
+            // Routes are hashed, so in about one run in a thousand a market shares its route with a stream of that write.
+            Await.until("the thread stays asleep", () -> Stream.of(BTC, STORE).anyMatch(
+                (market) -> !isReaderWoken(context.markets(market), () -> small.delete("absent"))));
         }
+    }
+
+    private static boolean isReaderWoken(final BelayReader.Context context, final Runnable write)
+    {
+        try (Sleeper sleeper = Sleeper.ofAgent(Path.of(cluster.aeronDirectory()));
+            AgentReader reader = new AgentReader(context, sleeper))
+        {
+            assertEquals(ALPHA, reader.nodeName());
+
+            return isWoken(sleeper, write);
+        }
+    }
+
+    private static boolean isWoken(final Sleeper sleeper, final Runnable write)
+    {
+        Await.until("it sleeps", () -> IntStream.range(0, 3).allMatch((i) -> isAsleep(sleeper)));
+        write.run();
+
+        return !isAsleep(sleeper);
     }
 
     private static boolean isAsleep(final Sleeper sleeper)
