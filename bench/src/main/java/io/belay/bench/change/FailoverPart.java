@@ -19,6 +19,7 @@ import io.belay.bench.process.LocalCluster;
 import io.belay.bench.process.RunException;
 import io.belay.bench.process.RunProcesses;
 import io.belay.bench.result.ChangeGoals;
+import io.belay.bench.result.FollowerGoals;
 import io.belay.bench.run.Duration;
 import io.belay.bench.run.Findings;
 import io.belay.bench.run.QuickDefault;
@@ -225,12 +226,14 @@ final class FailoverPart
     }
 
     /**
-     * Kills the Aeron Cluster leader repeatedly, as Belay's owner is killed and with the same JVM defaults. The result has one
-     * measurement per failover.
+     * Kills the Aeron Cluster leader repeatedly, as Belay's owner is killed and with the same timeout and JVM defaults. The
+     * result has one measurement per failover.
      */
     private ChildResult failClusterOver(final RunProcesses processes) throws RunException, InterruptedException
     {
-        final JavaCommand java = JavaCommand.ofThisProcess().with(List.of(), PeerCommand.jar().toString());
+        final JavaCommand java = JavaCommand.ofThisProcess().with(
+            List.of("-D" + FollowerGoals.CLUSTER_TIMEOUT_PROPERTY + "=" + FailoverRun.FAILOVER_TIMEOUT_MS),
+            PeerCommand.jar().toString());
         final ChildSpec spec = processes.spec(ChangeGoals.CLUSTER, 1, "adaptive", CLUSTER_BYTES,
             Map.of("failovers", Integer.toString(count), "rate", Integer.toString(RATE)));
         DiskSpaceCheck.require(Path.of(spec.data()), CLUSTER_FREE_BYTES);
