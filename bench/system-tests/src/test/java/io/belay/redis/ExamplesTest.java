@@ -119,9 +119,7 @@ class ExamplesTest
     void shouldRepeatTheRecipesOfTheGuide() throws IOException, InterruptedException
     {
         Programs.assumeRedisPy();
-        final String recipes = Pattern.compile("(?s)### Locks and counters without scripts.*?```python\n(.*?)```")
-            .matcher(Files.readString(Repository.manual().resolve("guides/redis.md"))).results().findFirst().orElseThrow()
-            .group(1).replace("Redis()", "Redis('" + Programs.host(gateway) + "', " + startProxy("\\*2\r\n:5\r\n") + ")");
+        final String recipes = programOfTheGuide("### Locks and counters without scripts", "\\*2\r\n:5\r\n");
 
         Programs.run(directory, List.of(Programs.PYTHON, "-"), recipes + """
             assert acquire("lock", b"mine", 100_000) and acquire("lock", "mine", 100_000)
@@ -141,6 +139,27 @@ class ExamplesTest
 
         assertTrue(isReplyLost.get());
         client.expect("MGET lock count", "*[$other, $10]");
+    }
+
+    /** redis-py reports a lost reply to {@code EXEC} as a conflict, and runs the transaction again. */
+    @Test
+    void shouldTransferOnceWithTheProgramOfTheGuide() throws IOException, InterruptedException
+    {
+        Programs.assumeRedisPy();
+        client.expect("SET limit/anna 100", "+OK");
+
+        Programs.run(directory, List.of(Programs.PYTHON, "-"), programOfTheGuide("## Keys", "\\*\\d\r\n:70\r\n"));
+
+        assertTrue(isReplyLost.get());
+        client.expect("MGET limit/anna limit/ben", "*[$70, $30]");
+    }
+
+    /** Returns the first Python program after the heading. It connects through a proxy that loses the given reply once. */
+    private String programOfTheGuide(final String heading, final String lostReply) throws IOException
+    {
+        return Pattern.compile("(?s)\n" + heading + "\n.*?```python\n(.*?)```")
+            .matcher(Files.readString(Repository.manual().resolve("guides/redis.md"))).results().findFirst().orElseThrow()
+            .group(1).replace("Redis()", "Redis('" + Programs.host(gateway) + "', " + startProxy(lostReply) + ")");
     }
 
     @Test
