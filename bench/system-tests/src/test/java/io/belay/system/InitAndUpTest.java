@@ -127,6 +127,14 @@ class InitAndUpTest
 
     private void assertReloads(final Child up) throws IOException
     {
+        final ProcessBuilder status = Child.java(Belay.class.getName(), "status", "--format", "json");
+        status.command().add(0, "BELAY_AERON_DIR=/dev/shm/belay");
+        try (Child found = start(ALPHA, status))
+        {
+            found.awaitExit();
+            assertTrue(found.output().contains("\"node\":\"alpha\""), found::output);
+        }
+
         final String original = Files.readString(Path.of(file));
         Files.writeString(Path.of(file), original + "belay.journal.retention.bytes=much\n");
         assertExits(belay(ALPHA, "config", "reload", "--aeron-dir", "/dev/shm/belay"), 1, "belay.journal.retention.bytes");

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.belay.driver.DriverSetting;
 import io.belay.driver.LinkConfig;
+import io.belay.fanout.NodeDirectories;
 import io.belay.node.ConfigException;
 import io.belay.node.NodeStatus;
 import io.belay.node.Settings;
@@ -36,6 +37,7 @@ public final class SavedDefaults implements IDefaultValueProvider
 
     public static final Path INSTALLED = Path.of("/etc/belay/belay.properties");
     private static final String DRIVER_KEY = "aeron.dir";
+    private static final String DIRECTORY_KEY = "belay.dir";
     private static final Map<String, String> KEY_BY_OPTION = Map.of(
         DRIVER_OPTION, DRIVER_KEY, "--default-dir", DRIVER_KEY, "--node", "belay.node",
         LinkOptions.FILE_OPTION, LinkConfig.FILE_KEY, LinkOptions.CLUSTER_OPTION, LinkConfig.CLUSTER_KEY);
@@ -132,7 +134,7 @@ public final class SavedDefaults implements IDefaultValueProvider
         }
 
         return arg.paramLabel().startsWith("DIR") && 1 == arg.command().positionalParameters().size() ?
-            "belay.dir" : null;
+            DIRECTORY_KEY : null;
     }
 
     /**
@@ -148,15 +150,16 @@ public final class SavedDefaults implements IDefaultValueProvider
         }
 
         DriverSetting found = environment.find(key);
-        boolean isDriverNamed = null != environment.find(DRIVER_KEY) || isGiven(arg.command(), DRIVER_OPTION);
-        for (int i = 0; null == found && !isDriverNamed && i < files.size(); i++)
+        DriverSetting driver = environment.find(DRIVER_KEY);
+        final boolean isDriverGiven = isGiven(arg.command(), DRIVER_OPTION);
+        for (int i = 0; null == found && null == driver && !isDriverGiven && i < files.size(); i++)
         {
             final Path file = files.get(i);
             if (Files.isReadable(file))
             {
                 final Settings settings = Settings.load(List.of(file), Map.of(), new Properties());
-                found = file.equals(DevDefaults.file()) && "belay.dir".equals(key) ? devOwner(settings) : settings.find(key);
-                isDriverNamed = null != settings.find(DRIVER_KEY);
+                found = file.equals(DevDefaults.file()) && DIRECTORY_KEY.equals(key) ? devOwner(settings) : settings.find(key);
+                driver = settings.find(DRIVER_KEY);
             }
             else if (!Files.notExists(file) && DRIVER_KEY.equals(key))
             {
@@ -165,13 +168,22 @@ public final class SavedDefaults implements IDefaultValueProvider
             }
         }
 
-        return found;
+        return null == found && null != driver && !isDriverGiven && DIRECTORY_KEY.equals(key) ? onlyNode(driver) : found;
+    }
+
+    /** The file of {@code belay init} is the same on all machines, so it cannot name this machine's node. */
+    private static DriverSetting onlyNode(final DriverSetting driver)
+    {
+        final List<Path> nodes = NodeDirectories.at(Path.of(driver.value())).stream().distinct().toList();
+
+        return 1 != nodes.size() ? null :
+            new DriverSetting(DIRECTORY_KEY, nodes.get(0).toString(), "the only node at " + driver.value());
     }
 
     private static DriverSetting devOwner(final Settings settings)
     {
         return DevDefaults.nodeDirectory(settings.aeron().get(DRIVER_KEY), NodeStatus.Market::isOwner)
-            .map((directory) -> new DriverSetting("belay.dir", directory.toString(), "belay dev")).orElse(null);
+            .map((directory) -> new DriverSetting(DIRECTORY_KEY, directory.toString(), "belay dev")).orElse(null);
     }
 
     public static boolean isGiven(final CommandSpec command, final String name)
