@@ -60,6 +60,7 @@ class KvRemoteTest
             afar.put(bytes("large"), large);
             assertArrayEquals(large, afar.get("large").value());
             awaitFailure(Result.NO_OWNER, "enable remote access for this client", () -> bound.put("a", "0"));
+            awaitFailure(Result.NO_OWNER, "belay.node.NAME.kv", () -> bound.put("a", "0"));
             beside.put("a", "1");
             assertEquals("1", cluster.stores().connect(cluster.machine(BETA).storeContext(STORE)).get("a").text());
 

@@ -233,7 +233,7 @@ final class SharedShardLogs implements AutoCloseable
             }
             catch (final RuntimeException ex)
             {
-                lastError = String.valueOf(ex.getMessage());
+                lastError = describe(ex);
                 failedNs = System.nanoTime();
                 failedNode = failedNs - startNs >= SLOW_FAILURE_NS ? replicas.lastStatus().node() : null;
                 if (null != target && (target.byMarketId.isEmpty() || !target.client.isUsable()))
@@ -278,7 +278,7 @@ final class SharedShardLogs implements AutoCloseable
             }
             catch (final BelayException | IllegalArgumentException ex)
             {
-                lastError = ex.getMessage(); // The client keeps searching for an owner.
+                lastError = describe(ex); // The client keeps searching for an owner.
                 return Market.TRY_LATER;
             }
         }
@@ -328,6 +328,12 @@ final class SharedShardLogs implements AutoCloseable
         {
             return lastError;
         }
+    }
+
+    private static String describe(final RuntimeException ex)
+    {
+        return ex.getMessage() + (ex instanceof BelayException failure && BelayException.Code.NOT_OWNER == failure.code() ?
+            ". To write to a store from another machine, all nodes need belay.node.NAME.kv and belay.node.NAME.clients" : "");
     }
 
     @Override
