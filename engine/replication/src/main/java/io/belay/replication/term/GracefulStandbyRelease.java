@@ -67,7 +67,7 @@ final class GracefulStandbyRelease implements OwnerChange
         final int nextNodeId = market.selector.followerInPlaceOf(standbyNodeId);
         market.termStateMachine.begin(
             Phase.RELEASING == next ? Term.release(standbyNodeId, nextNodeId) : Term.degraded(Claim.OWNS, nextNodeId),
-            nowNs, "degrading to W=1, because the standby is shutting down or its disk is full");
+            nowNs, market.degradingReason() + ", because the standby is shutting down or its disk is full");
     }
 
     /**

@@ -99,6 +99,12 @@ public abstract class MarketOwnership implements ServedMarket
         return definition.wMin() > 1 ? "accepts no appends" : "runs degraded (W=1)";
     }
 
+    /** Returns the reason of a term without a standby. */
+    String degradingReason()
+    {
+        return definition.wMin() > 1 ? "releasing the standby" : "degrading to W=1";
+    }
+
     /** Returns whether the market has continued without this node after a forced promotion. */
     boolean isFenced()
     {

@@ -187,7 +187,7 @@ final class OwnerRules
         joinTimeoutFactor = wasDegraded ? Math.min(2 * joinTimeoutFactor, JOIN_TIMEOUT_FACTOR_MAX) : 1;
         isStandbyUnavailable = false;
 
-        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, nextNodeId), "degrading to W=1");
+        return OwnershipDecision.begin(Term.degraded(Claim.OWNS, nextNodeId), market.degradingReason());
     }
 
     private void reportForeignOwner()
