@@ -163,7 +163,7 @@ class FollowerStatusTest
 
         await(1, "\nbeta +- +" + BTC + " +NOT_CONFIGURED .*\ngamma +west +" + BTC + " +FOLLOWING.*may ignore w.min",
             () -> status(ALPHA));
-        await(1, "node beta runs version 0.3.*site west: gamma.*LIVE +0 +stops\n", this::clusterStatus);
+        await(1, "node beta lacks this market.*site west: gamma.*LIVE +0 +stops\n", this::clusterStatus);
         assertEquals(List.of(false, true), alpha.market(BTC).followers().stream().map(MarketFollower::isRemote).toList());
         final String doctor = belay("doctor", cluster.file(ALPHA), "--probe", "0", "--format", "json").out();
         assertTrue(doctor.contains("no local follower") && doctor.contains("NOT_CONFIGURED"), doctor);

@@ -106,9 +106,9 @@ public record MarketFollower(
             case FOREIGN -> follower + " has the journal of another cluster than the owner's: either may use the wrong " +
                 "directory, so check both, and empty one only if its entries are not needed";
             case FAILED -> follower + " cannot write its journal: check its disk";
-            case NOT_CONFIGURED -> "node " + name + " runs version 0.3, or its settings lack this market or " +
-                "belay.market.followers, so it neither follows nor feeds followers, and as the owner it may ignore w.min: " +
-                "upgrade it, or restart it with the same settings";
+            case NOT_CONFIGURED -> "node " + name + " lacks this market or belay.market.followers in its settings, or runs " +
+                "version 0.3, so it neither follows nor feeds followers, and as the owner it may ignore w.min: " +
+                "restart it with the same settings, or upgrade it";
             case UNKNOWN -> follower + " is in a state that this version does not know: run the node's version of this command";
         };
     }
