@@ -115,7 +115,8 @@ public final class InitCommand implements Callable<Integer>
         final String file = ShellWords.quoted(directory.resolve(CONFIGURATION).toString());
         out.println("Wrote " + file + " and " + ShellWords.quoted(directory.resolve(SECRET).toString()) + ".");
         features.backupDirectory().ifPresent((backup) -> out.println(
-            "The backup directory " + ShellWords.quoted(backup) + " must exist, and be writable, on each node's machine."));
+            "The backup directory " + ShellWords.quoted(backup) + " must exist, and be writable, on each node's machine.\n" +
+            "Mount the same shared file system there, from storage that survives the loss of these machines."));
 
         if (site.isOnOneHost())
         {
