@@ -395,12 +395,22 @@ final class ReplicaSelector implements AutoCloseable
             .map((connection) -> "the replica at node '" + connection.status().node() + "' " + describeState(connection))
             .collect(Collectors.joining("; "));
         final String where = subject + (null == pinned ? "" : " at node '" + pinned + "'");
-        final String hint = !dialer.isRemote() && connections.stream().anyMatch((each) -> each.shardInfo().isAbsent()) ?
-            ". If it is on other machines, allow the client to connect to them (remote), and set belay.node.NAME.kv and " +
-            "belay.node.NAME.clients on all nodes" : "";
+        final String hint = connections.stream().anyMatch((each) -> each.shardInfo().isAbsent()) ? hintForAbsentShard() : "";
 
         return waiting.isEmpty() ? "no replica of " + where + " responds" + dialer.describeSearch() :
             "no usable replica of " + where + ": " + describeSilent(timeNs) + waiting + hint;
+    }
+
+    private String hintForAbsentShard()
+    {
+        if (!dialer.isRemote())
+        {
+            return ". If it is on other machines, allow the client to connect to them (remote), and set belay.node.NAME.kv and " +
+                "belay.node.NAME.clients on all nodes";
+        }
+
+        return nodes.stream().allMatch((node) -> !node.store().isEmpty()) ? "" :
+            ". If it is on other machines, set belay.node.NAME.kv for all nodes, and restart 'belay kv serve' on every machine";
     }
 
     /** Names the replicas that do not respond, if another one has reported that it does not store the shard. */

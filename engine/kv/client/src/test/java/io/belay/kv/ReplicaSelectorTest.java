@@ -13,6 +13,7 @@ import io.belay.sbe.kv.KvCode;
 import io.belay.sbe.kv.KvHelloDecoder;
 import io.belay.sbe.kv.KvRefusalDecoder;
 import io.belay.sbe.kv.KvResultDecoder;
+import io.belay.sbe.kv.KvShardInfoEncoder;
 import io.belay.sbe.kv.KvStateEncoder;
 import io.belay.sbe.kv.KvStatusEncoder;
 import io.belay.sbe.kv.MessageHeaderDecoder;
@@ -56,6 +57,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         private boolean isOwner;
         private boolean isReady = true;
         private boolean isStopped;
+        private boolean lacksShard;
         private boolean follows;
         private long epoch = 1;
         private long clock = 100;
@@ -74,6 +76,12 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
             helloCount++;
             final KvHelloDecoder hello = new KvHelloDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
             follows = BooleanType.T == hello.follows();
+            if (lacksShard)
+            {
+                assertTrue(answers.offer(out, 0, new KvShardInfoEncoder().wrapAndApplyHeader(out, 0, new MessageHeaderEncoder())
+                    .sharded(BooleanType.T).absent(BooleanType.T).changing(BooleanType.F).markets("stock").limit()));
+            }
+
             final KvStateEncoder state = new KvStateEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
                 .epoch(epoch).txid(clock).clock(clock);
@@ -164,6 +172,19 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         replicaSelector.probe(nowNs);
 
         return after(0);
+    }
+
+    @Test
+    void shouldNameTheMissingAddressIfAShardMayBeOnAnotherMachine()
+    {
+        nodes = NodeAddresses.text(List.of(new NodeAddresses("gamma", "127.0.0.1:40201", "")));
+        alpha.lacksShard = true;
+        alpha.isReady = false;
+        beta.isStopped = true;
+
+        assertNull(probed());
+        final String reason = replicaSelector.describeUnavailability(nowNs);
+        assertTrue(reason.contains("set belay.node.NAME.kv for all nodes, and restart 'belay kv serve'"), reason);
     }
 
     @Test

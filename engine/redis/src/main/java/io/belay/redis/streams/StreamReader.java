@@ -253,7 +253,8 @@ final class StreamReader
             if (isOverdue)
             {
                 read.job.failTemporarily(problem.isEmpty() ?
-                    "the gateway's node has not caught up with the market: check 'belay status'" : problem);
+                    "the node that the gateway reads from is down, or has not caught up with the market: check " +
+                    "'belay cluster status'" : problem);
             }
 
             return isOverdue;

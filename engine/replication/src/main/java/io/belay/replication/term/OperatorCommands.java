@@ -137,7 +137,7 @@ public final class OperatorCommands
         {
             command.reply.refused(market, "the state machine of market " + unready.name() + " has no ready replica at " +
                 nodes.describe(targetId) + ", and would stop answering: start that replica, and wait until 'belay status' " +
-                "shows it as STANDBY. To move the market anyway, stop the primary first");
+                "shows it as STANDBY and not as diverged. To move the market anyway, stop the primary first");
         }
         else if (null != partner && isHandover && !market.isOwner() && ownerId == targetId)
         {
