@@ -81,6 +81,12 @@ enum Scenario
     ALONE_BELOW_THE_MINIMUM_W(Mix.FOLLOWERS, (script) -> script.followers().retryOnOneDisk()),
     /** ALIVE: an owner with a new disk hears from a follower that is behind, and only later from its standby. */
     EMPTIED_OWNER_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyTheOwner()),
+    /** S5: an owner with a new disk is offered a snapshot by a former standby, while its last standby is down. */
+    EMPTIED_OWNER_BESIDE_AN_OLD_SNAPSHOT(
+        Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().emptyTheOwnerBesideAnOldSnapshot(false)),
+    /** S5: the same, but the former standby has become a follower. */
+    EMPTIED_OWNER_BESIDE_A_FOLLOWERS_SNAPSHOT(
+        Mix.FOLLOWERS_SNAPSHOTS, (script) -> script.followers().emptyTheOwnerBesideAnOldSnapshot(true)),
     /** S5: the owner and the standby both have new disks. */
     EMPTIED_REPLICAS_BESIDE_A_FOLLOWER(Mix.FOLLOWERS_LOST_DISKS, (script) -> script.followers().emptyBothReplicas()),
     /** R21: the old pair has run throughout a forced promotion, and is reconnected. */

@@ -201,6 +201,51 @@ final class SimFollowerScript
         awaitFollowing(beta);
     }
 
+    /**
+     * The configured standby has been replaced, and offers a snapshot because retention has deleted its first entries.
+     *
+     * @param isReleased whether it knows that it has been replaced.
+     */
+    void emptyTheOwnerBesideAnOldSnapshot(final boolean isReleased)
+    {
+        append(alpha, 3);
+        storeSnapshot(alpha);
+        deleteEntries(beta);
+        blockFeed(beta);
+        if (isReleased)
+        {
+            connect(alpha, 0).command(Command.ASSIGN, market.definition, gamma, false);
+            awaitPair(alpha, gamma, LONG_NS);
+            world.kill(beta);
+        }
+        else
+        {
+            world.kill(beta);
+            world.passChecked(2 * SimNode.REPLICA_TIMEOUT_NS);
+            // Like a permit of the coordinators, the confirmation replaces the standby without its knowledge.
+            connect(alpha, 0).command(Command.ASSIGN, marketId, "n" + gamma.nodeId, false, true);
+            awaitPair(alpha, gamma, LONG_NS);
+        }
+
+        append(alpha, 3);
+        storeSnapshot(alpha);
+        deleteEntries(gamma);
+        world.kill(gamma);
+        world.kill(alpha);
+        alpha.replaceDisk();
+        start(alpha);
+        start(beta);
+        world.passChecked(5 * SimNode.REPLICA_TIMEOUT_NS);
+        Property.S5.check(0 == history(alpha).lastPosition(), () -> "the owner has not waited for its last standby");
+        final String advice = isReleased ? "Start the market's last standby" : "may have newer entries";
+        Property.ALIVE.check(world.errors().stream().anyMatch((error) -> error.contains(advice)), world.errors()::toString);
+
+        start(gamma);
+        awaitPair(alpha, gamma, LONG_NS);
+        append(alpha, 1);
+        awaitFollowing(beta);
+    }
+
     void emptyBothReplicas()
     {
         for (final SimNode node : List.of(alpha, beta))

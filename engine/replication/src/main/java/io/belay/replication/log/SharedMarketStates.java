@@ -48,6 +48,7 @@ public final class SharedMarketStates
         private volatile HistoryFence historyFence;
         private volatile boolean isOwned;
         private volatile int replicaNodeId = MarketDefinition.NOBODY;
+        private volatile boolean isRestoreBlocked;
         private volatile long committedTxid;
         private volatile long ownerSnapshotTriggers;
         private volatile long surrenderedLeaseEpoch = Epoch.NONE;
@@ -186,6 +187,12 @@ public final class SharedMarketStates
         public int replicaNodeId()
         {
             return replicaNodeId;
+        }
+
+        /** Returns whether this owner's journal is empty, and must not start from its standby's snapshot yet. */
+        public boolean isRestoreBlocked()
+        {
+            return isRestoreBlocked;
         }
 
         /** Returns the owner's committed txid as of the most recent snapshot upload chunk. The value is not updated otherwise. */
@@ -372,6 +379,17 @@ public final class SharedMarketStates
             public void setReplicaNodeId(final int nodeId)
             {
                 replicaNodeId = nodeId;
+            }
+
+            /** Blocks or allows downloads from the standby. Allowing them repeats the request that was skipped. */
+            public void blockRestore(final boolean isBlocked)
+            {
+                final boolean wasBlocked = isRestoreBlocked;
+                isRestoreBlocked = isBlocked;
+                if (wasBlocked && !isBlocked)
+                {
+                    triggerSnapshotRequest();
+                }
             }
 
             public void commit(final long txid)

@@ -246,12 +246,13 @@ public final class SnapshotReplicator
         }
     }
 
-    /** Returns the node to download from: the market's owner or, if that is this node, its standby. */
+    /** Returns the node to download from: the market's owner or, if that is this node, its standby. 0 if there is none. */
     private int source(final MarketDownload download)
     {
         final int followed = download.sharedState.followedNodeId();
+        final int standby = download.sharedState.isRestoreBlocked() ? 0 : download.sharedState.replicaNodeId();
 
-        return followed == nodeId ? download.sharedState.replicaNodeId() : followed;
+        return followed == nodeId ? standby : followed;
     }
 
     private void onFetchEnded(final long nowNs)

@@ -66,6 +66,7 @@ final class FirstTermCheck
     void complete()
     {
         isComplete = true;
+        market.sharedStateWriter().blockRestore(false);
         followerNodeIds.clear();
         reportedNodeIds.clear();
         newestFollowerEpoch = Epoch.NONE;
@@ -85,7 +86,8 @@ final class FirstTermCheck
 
     /**
      * Returns whether an empty journal may be restored from a standby that reports this chain. A standby that has since been
-     * released may have entries that were never committed, and restoring them would diverge from the other nodes' logs.
+     * released may have entries that were never committed, and restoring them would diverge from the other nodes' logs. The same
+     * goes for its snapshot, after which the journal would no longer look empty.
      */
     boolean mayRestoreFrom(final EpochChain reportedChain, final long nowNs)
     {
@@ -98,11 +100,14 @@ final class FirstTermCheck
         {
             market.problem(ReplicaErrorMessages.mayHaveNewerEntries(
                 market.name(), unresponsiveNode, nodes.name(market.term.linkNodeId())));
+            market.report(market.problem(), null);
         }
 
         isOwnershipUnknown = null != unresponsiveNode;
+        final boolean isAllowed = mayRestore && !isOwnershipUnknown;
+        market.sharedStateWriter().blockRestore(!isAllowed);
 
-        return mayRestore && !isOwnershipUnknown;
+        return isAllowed;
     }
 
     /** Returns whether ownership is undetermined because a node that may know a newer epoch is unresponsive. */

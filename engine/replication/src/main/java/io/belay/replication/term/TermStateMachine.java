@@ -328,6 +328,7 @@ final class TermStateMachine
         grantDeadlineNs = node.nanoTime() + GRANT_TIMEOUT_NS;
         market.presumeOwner(node.id());
         market.sharedStateWriter().setOwned(true);
+        market.sharedStateWriter().blockRestore(log.chain().isEmpty()); // Until FirstTermCheck has accepted the standby.
         replicas.begin(next.linkNodeId());
         quorum.begin(next);
         transitionTo(OwnerState.OPENING_OWN);
