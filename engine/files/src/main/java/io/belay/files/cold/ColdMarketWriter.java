@@ -24,6 +24,7 @@ import io.belay.files.segment.PackedSegment;
 import io.belay.files.segment.SegmentHead;
 import io.belay.files.store.Content;
 import io.belay.files.store.SegmentStore;
+import io.belay.journal.EpochAllocator;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.StoredSnapshot;
@@ -609,7 +610,7 @@ public final class ColdMarketWriter implements AutoCloseable
         for (final ObjectName name : names)
         {
             if (name.hasEntries() && name.first() <= end + 1 && name.last() > end &&
-                (name.last() > position ? name.epoch() >= epoch : isInOwnHistory(name)))
+                (name.last() > position ? continuesOwnHistory(name) : isInOwnHistory(name)))
             {
                 stored.removeIf((earlier) -> earlier.first() >= name.first());
                 stored.add(name);
@@ -618,6 +619,16 @@ public final class ColdMarketWriter implements AutoCloseable
         }
 
         return stored;
+    }
+
+    /**
+     * Returns whether an object that ends after this writer's entries includes them. That is uncertain after a forced promotion
+     * that the node does not know, because such a history can branch off before those entries.
+     */
+    private boolean continuesOwnHistory(final ObjectName name)
+    {
+        return name.epoch() >= epoch && (!EpochAllocator.isForcedStep(epoch, name.epoch()) || resumedEpoch == name.epoch() ||
+            epochEnds.containsKey(name.epoch()));
     }
 
     /** Deletes the partial segments that {@code larger} supersedes. Those of other histories are retained. */

@@ -274,6 +274,19 @@ class ColdMarketWriterTest extends ColdRig
         assertEquals(List.of(), store.written);
     }
 
+    /** A cluster that was rebuilt for a test has uploaded to the same place. */
+    @Test
+    void shouldUploadAlthoughAForcedHistoryIsFurtherAhead() throws IOException
+    {
+        final MarketHistoryFixture live = MarketHistoryFixture.of(20);
+        final ColdMarketWriter writer = flush(resume(live), live);
+        write(live.upTo(20).force().to(30));
+
+        flush(writer, live.to(23));
+
+        assertTrue(stored().contains("-23.rest"), this::stored);
+    }
+
     @Test
     void shouldSkipDiscardedHistoryWithoutDeletingIt() throws IOException
     {

@@ -96,7 +96,7 @@ public final class MarketHistoryFixture
     public MarketHistoryFixture force()
     {
         final long previous = encoder.epoch();
-        encoder.at(last(), history.lastTxid(), Epoch.after(previous, 1_000, 2), encoder.hlc()).epochStart(2);
+        encoder.at(last(), history.lastTxid(), Epoch.after(previous, 1 << 24, 2), encoder.hlc()).epochStart(2);
         new EpochStartEncoder().wrap(encoder.buffer(), Entry.HEADER_LENGTH).previousEpoch(previous).lossAccepted(BooleanType.T);
         new Crc32c().seal(encoder.buffer(), 0, encoder.length());
 
