@@ -87,6 +87,15 @@ class SiteRecoveryTest
     }
 
     @Test
+    void shouldRefuseToStartANodeOnARebuildThatWasKilledBeforeItHadAJournal() throws IOException
+    {
+        Files.createDirectories(cluster.directoryOf(ALPHA).resolve(".rebuilding"));
+
+        final String refusal = assertThrows(NodeRefusedException.class, () -> cluster.start(ALPHA)).getMessage();
+        assertTrue(refusal.contains("unfinished rebuild"), refusal);
+    }
+
+    @Test
     void shouldServeMarketWithoutItsBeginningAtW2AndBackItUpAgain() throws IOException
     {
         cluster.with("belay.journal.retention.bytes", "4m");

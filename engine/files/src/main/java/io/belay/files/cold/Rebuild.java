@@ -148,7 +148,7 @@ public final class Rebuild
     public Map<String, Rebuilt> run() throws IOException
     {
         directory.prepare();
-        Map<String, Rebuilt> rebuilt = directory.isUnfinished() ? resume() : null;
+        Map<String, Rebuilt> rebuilt = directory.hasPartialJournal() ? resume() : null;
         if (null == rebuilt)
         {
             directory.clear();

@@ -49,6 +49,12 @@ public final class RebuildDirectory
     /** Returns whether a rebuild was started in this directory and has not finished. */
     public boolean isUnfinished()
     {
+        return Files.isDirectory(work) && Files.notExists(directory.resolve(Rebuild.JOURNAL));
+    }
+
+    /** Returns whether an unfinished rebuild has begun its journal. */
+    boolean hasPartialJournal()
+    {
         return Files.isDirectory(work.resolve(Rebuild.JOURNAL)) && Files.notExists(directory.resolve(Rebuild.JOURNAL));
     }
 
@@ -72,7 +78,7 @@ public final class RebuildDirectory
             }
         }
 
-        if (isUnfinished() && JournalFiles.writerPid(work.resolve(Rebuild.JOURNAL)) >= 0)
+        if (hasPartialJournal() && JournalFiles.writerPid(work.resolve(Rebuild.JOURNAL)) >= 0)
         {
             throw new IOException("another rebuild is running in " + directory + ": wait for it to finish, or specify a new " +
                 "directory");
@@ -81,7 +87,7 @@ public final class RebuildDirectory
 
     private boolean wasMoved(final Path file)
     {
-        return isUnfinished() && MOVED_FIRST.contains(String.valueOf(file.getFileName())) &&
+        return hasPartialJournal() && MOVED_FIRST.contains(String.valueOf(file.getFileName())) &&
             Files.notExists(work.resolve(file.getFileName()));
     }
 
