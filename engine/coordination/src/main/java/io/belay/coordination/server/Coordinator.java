@@ -159,7 +159,8 @@ public final class Coordinator implements AutoCloseable
     }
 
     /**
-     * Starts a prepared coordinator, and closes it if the start fails. May be called only once.
+     * Starts a prepared coordinator, and closes it if the start fails. May be called only once. A coordinator with an empty
+     * directory may have to wait for the others, which it does in the background.
      *
      * @param connectionListener notified, on one of the coordinator's threads, when no leader has been reachable for several
      *                           seconds.
@@ -183,8 +184,36 @@ public final class Coordinator implements AutoCloseable
         CloseHelper.close(incarnation);
         if (!isClosing)
         {
-            incarnation = new CoordinatorIncarnation(members, self, directory, drivers, errorHandler, onTerminated);
-            incarnation.start(clocks.get(), listener, watchdog, () -> isClosing);
+            final CoordinatorIncarnation opened =
+                new CoordinatorIncarnation(members, self, directory, drivers, clocks.get(), errorHandler, onTerminated);
+            incarnation = opened;
+            if (opened.open(() -> isClosing))
+            {
+                opened.join(listener, watchdog);
+            }
+            else
+            {
+                opened.runOnThread(() -> joinLater(opened));
+            }
+        }
+    }
+
+    private synchronized void joinLater(final CoordinatorIncarnation opened)
+    {
+        try
+        {
+            if (!isClosing && opened == incarnation)
+            {
+                opened.awaitOthers(listener, () -> isClosing);
+                if (!isClosing)
+                {
+                    opened.join(listener, watchdog);
+                }
+            }
+        }
+        catch (final Exception ex) // Agrona throws undeclared checked exceptions.
+        {
+            fail(ex);
         }
     }
 

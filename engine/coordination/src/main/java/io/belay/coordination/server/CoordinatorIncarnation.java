@@ -52,6 +52,14 @@ final class CoordinatorIncarnation implements AutoCloseable
     private final MonitoredThreadFactory threads = new MonitoredThreadFactory(() -> {});
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     private final CoordinatorService service;
+    private final Path aeronDirectory;
+    private final CoordinatorContexts contexts;
+    private final EpochClock clock;
+    private final long startNs = System.nanoTime();
+    private final boolean knowsItsVote;
+    private AeronStreams streams;
+    private Archive archive;
+    private CoordinatorLog log;
     private volatile Counter electionState;
     private volatile Counter role;
     private volatile ElectionBackoff backoff;
@@ -67,6 +75,7 @@ final class CoordinatorIncarnation implements AutoCloseable
      * @param self         the local coordinator.
      * @param directory    its data directory.
      * @param drivers      launches its media driver.
+     * @param clock        the clock for all components.
      * @param errorHandler receives errors on any thread.
      * @param onTerminated called on one of the incarnation's threads if it terminates unexpectedly. It must then be closed.
      */
@@ -75,6 +84,7 @@ final class CoordinatorIncarnation implements AutoCloseable
         final GroupMembers.Member self,
         final CoordinatorDirectory directory,
         final Function<MediaDriver.Context, MediaDriver> drivers,
+        final EpochClock clock,
         final ErrorHandler errorHandler,
         final Runnable onTerminated)
     {
@@ -82,41 +92,54 @@ final class CoordinatorIncarnation implements AutoCloseable
         this.self = self;
         this.directory = directory;
         this.drivers = drivers;
+        this.clock = clock;
         this.errorHandler = errorHandler;
         this.onTerminated = onTerminated;
         service = new CoordinatorService(self.id(), members.all().size(), this::wakeAgentRunner);
+        knowsItsVote = Files.exists(directory.cluster().resolve(NodeStateFile.FILENAME));
+        aeronDirectory = Coordinator.aeronDirectory(self.name(), directory.path());
+        contexts = new CoordinatorContexts(
+            members, self, directory, aeronDirectory.toString(), clock, this::newIdleStrategy, threads, this::onError);
     }
 
     /**
-     * Starts all components. May be called only once.
+     * Starts the media driver and the archive, and prepares the stored state. May be called only once.
      *
-     * @param clock    the clock for all components.
-     * @param listener notified, on one of the incarnation's threads, when no leader has been reachable for several seconds.
-     * @param watchdog    detects a failure to join a cluster that has a leader.
-     * @param isCancelled  returns true to stop waiting for other coordinators.
+     * @param isCancelled returns true to stop waiting for other coordinators.
+     * @return true if {@link #join} may follow at once, or false if {@link #awaitOthers} must come first.
      */
-    void start(
-        final EpochClock clock, final CoordinatorLog.Listener listener, final RejoinWatchdog watchdog,
-        final BooleanSupplier isCancelled)
+    boolean open(final BooleanSupplier isCancelled)
     {
-        final long startNs = System.nanoTime();
-        final boolean knowsItsVote = Files.exists(directory.cluster().resolve(NodeStateFile.FILENAME));
-        final Path aeronDirectory = Coordinator.aeronDirectory(self.name(), directory.path());
-        final CoordinatorContexts contexts =
-            new CoordinatorContexts(members, self, directory, aeronDirectory.toString(), clock, this::newIdleStrategy, threads,
-            this::onError);
         threads.onDeath((cause) -> onThreadDeath(cause, aeronDirectory.getParent()));
         // These two threads open streams, which an election does several times in a row.
         closeOnShutdown(ScopedSystemProperties.callWith(Map.of(),
             () -> drivers.apply(contexts.driver().asyncExecutorIdleStrategy(new CoordinatorIdleStrategy(this::isUrgent)))));
         makePrivate(aeronDirectory);
-        final AeronStreams streams = closeOnShutdown(AeronStreams.connect(
+        streams = closeOnShutdown(AeronStreams.connect(
             contexts.client().idleStrategy(new CoordinatorIdleStrategy(this::isUrgent)), this::onError,
             Loggers.debugHandler(CoordinatorIncarnation.class)::onError));
+        archive = closeOnShutdown(Archive.launch(contexts.archive()));
+
+        return newRejoin().prepare(CoordinatorContexts.HEARTBEAT_TIMEOUT_NS, isCancelled);
+    }
+
+    /** Blocks until this coordinator, which has no log, may join. Meanwhile, the listener is told that there is no leader. */
+    void awaitOthers(final CoordinatorLog.Listener listener, final BooleanSupplier isCancelled)
+    {
+        openLog(listener);
+        newRejoin().awaitOthers(
+            CoordinatorContexts.HEARTBEAT_TIMEOUT_NS, () -> log.poll((buffer, offset, length) -> {}), isCancelled);
+    }
+
+    /**
+     * Starts Aeron Cluster and the coordinator's agents. May be called only once.
+     *
+     * @param listener notified, on one of the incarnation's threads, when no leader has been reachable for several seconds.
+     * @param watchdog detects a failure to join a cluster that has a leader.
+     */
+    void join(final CoordinatorLog.Listener listener, final RejoinWatchdog watchdog)
+    {
         final Aeron aeron = streams.aeron();
-        final Archive archive = closeOnShutdown(Archive.launch(contexts.archive()));
-        new CoordinatorRejoin(members, self, directory, contexts, aeron)
-            .prepare(CoordinatorContexts.HEARTBEAT_TIMEOUT_NS, isCancelled);
         // Wait for one leader timeout before voting, because a leader's lease may depend on the previous incarnation. After a
         // disk loss, also outlast the longest ballot: this coordinator has no record of a vote that it may just have cast.
         LockSupport.parkNanos(Math.max(
@@ -128,8 +151,7 @@ final class CoordinatorIncarnation implements AutoCloseable
         electionState = module.electionStateCounter();
         role = module.clusterNodeRoleCounter();
         closeOnShutdown(ClusteredServiceContainer.launch(contexts.container(aeron, service, this::terminate)));
-        final CoordinatorLog log =
-            closeOnShutdown(new CoordinatorLog(members, aeronDirectory.toString(), self.endpoint(0), listener));
+        openLog(listener);
         agentRunner = closeOnShutdown(new AgentRunner(
             newIdleStrategy(), this::onError, null,
             new CompositeAgent(
@@ -145,6 +167,27 @@ final class CoordinatorIncarnation implements AutoCloseable
                     () -> !isElecting() && !hasServiceFailedToJoin,
                     () -> hasServiceFailedToJoin || log.isOpen() || backoff.isStuck(clock.time())))));
         AgentRunner.startOnThread(agentRunner, threads);
+    }
+
+    /** Runs a task on a new thread. An {@link Error} there terminates the incarnation, as on its other threads. */
+    void runOnThread(final Runnable task)
+    {
+        final Thread thread = threads.newThread(task);
+        thread.setName("belay-group-return");
+        thread.start();
+    }
+
+    private CoordinatorRejoin newRejoin()
+    {
+        return new CoordinatorRejoin(members, self, directory, contexts, streams.aeron());
+    }
+
+    private void openLog(final CoordinatorLog.Listener listener)
+    {
+        if (null == log)
+        {
+            log = closeOnShutdown(new CoordinatorLog(members, aeronDirectory.toString(), self.endpoint(0), listener));
+        }
     }
 
     private void wakeAgentRunner()

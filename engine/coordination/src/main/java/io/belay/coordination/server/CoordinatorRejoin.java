@@ -38,6 +38,7 @@ import io.belay.transport.Channels;
  *     itself, so the coordinator would never catch up.</li>
  * <li>If the log ends inside one of its own frames or inside one of the leader's, it is replaced with a copy of the leader's.
  *     Aeron Cluster could never continue it.</li>
+ * <li>A coordinator without a log waits for a leader, unless {@link PeerLogs} allows it to vote.</li>
  * </ul>
  */
 final class CoordinatorRejoin
@@ -45,6 +46,8 @@ final class CoordinatorRejoin
     private static final int ATTEMPTS_MAX = 3;
     private static final long INSTALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** How long an empty coordinator waits before it logs the reason. Longer than an election. */
+    private static final long WARN_AFTER_NS = TimeUnit.SECONDS.toNanos(7);
     /** A stream to which no coordinator subscribes. */
     private static final int PROBE_STREAM_ID = 1299;
 
@@ -84,18 +87,29 @@ final class CoordinatorRejoin
      * @param timeoutNs   the maximum time to wait for a leader.
      * @param isCancelled returns true to abort the snapshot transfer. An interrupt cannot be used, because Aeron would then not
      *                    wait for its threads to stop.
+     * @return false if the coordinator has no log and must not vote yet. The caller must then call {@link #awaitOthers}.
      */
-    void prepare(final long timeoutNs, final BooleanSupplier isCancelled)
+    boolean prepare(final long timeoutNs, final BooleanSupplier isCancelled)
     {
         boolean isBroken = false;
         for (int i = 0; i < ATTEMPTS_MAX && members.all().size() > 1; i++)
         {
             final RecordingLog.Entry last = lastTerm();
-            final LeaderLogInfo leaderInfo = LeaderLogInfo.query(
-                members, self, null == last ? -1 : last.leadershipTermId, aeron.context().aeronDirectoryName(), timeoutNs);
-            if (null == leaderInfo)
+            final LeaderLogInfo leaderInfo;
+            try (Canvass canvass = newCanvass(null == last ? Canvass.NO_TERM : last.leadershipTermId))
             {
-                return;
+                final long startNs = System.nanoTime();
+                do
+                {
+                    canvass.exchange();
+                }
+                while (null == canvass.leaderInfo() && System.nanoTime() - startNs < timeoutNs);
+
+                leaderInfo = canvass.leaderInfo();
+                if (null == leaderInfo)
+                {
+                    return null != last || canvass.peerLogs().allowsEmptyVote(System.nanoTime());
+                }
             }
 
             try (AeronArchive archive = AeronArchive.connect(contexts.archiveClient(aeron)))
@@ -108,7 +122,7 @@ final class CoordinatorRejoin
                     if (null == last ||
                         (hasWholeFrames(archive, last.recordingId, endPosition) && canResumeAt(endPosition, leaderInfo)))
                     {
-                        return;
+                        return true;
                     }
 
                     isBroken = true;
@@ -120,7 +134,7 @@ final class CoordinatorRejoin
                 // Aeron Cluster copies term by term, and would break the log again if the leader has a wrong term boundary.
                 if (0 == startPosition && !isBroken)
                 {
-                    return; // The leader has the whole log, and Aeron Cluster replicates it.
+                    return true; // The leader has the whole log, and Aeron Cluster replicates it.
                 }
             }
             catch (final AeronException ignore)
@@ -130,11 +144,54 @@ final class CoordinatorRejoin
 
             installSnapshot(leaderInfo, isCancelled);
         }
+
+        return 1 == members.all().size() || null != lastTerm();
+    }
+
+    /**
+     * Blocks until a coordinator without a log may join the others, or until the wait is cancelled.
+     *
+     * @param onWait called repeatedly during the wait.
+     */
+    void awaitOthers(final long timeoutNs, final Runnable onWait, final BooleanSupplier isCancelled)
+    {
+        final long startNs = System.nanoTime();
+        boolean hasWarned = false;
+        do
+        {
+            try (Canvass canvass = newCanvass(Canvass.NO_TERM))
+            {
+                while (null == canvass.leaderInfo())
+                {
+                    onWait.run();
+                    canvass.exchange();
+                    final long nowNs = System.nanoTime();
+                    if (isCancelled.getAsBoolean() || canvass.peerLogs().allowsEmptyVote(nowNs))
+                    {
+                        return;
+                    }
+
+                    if (!hasWarned && nowNs - startNs > WARN_AFTER_NS && canvass.peerLogs().hasAnyLog(nowNs))
+                    {
+                        hasWarned = true;
+                        Loggers.of(Coordinator.class).log(WARNING, "WARNING coordinator " + self.name() + " has an empty " +
+                            "directory, and does not vote until the other coordinators have elected a leader: start those that " +
+                            "are down. If their disks are lost too, start them with empty directories.");
+                    }
+                }
+            }
+        }
+        while (!prepare(timeoutNs, isCancelled));
+    }
+
+    private Canvass newCanvass(final long term)
+    {
+        return new Canvass(members, self, term, aeron.context().aeronDirectoryName());
     }
 
     /**
      * Returns whether the log can be replayed: it starts at position 0, or at or before a snapshot that still exists. This is
-     * false for a coordinator that started with an empty disk while there was no leader, and later received a purged log without
+     * false for a coordinator that joined with an empty disk while there was no leader, and later received a purged log without
      * a snapshot.
      */
     boolean isReplayable(final AeronArchive archive, final RecordingLog.Entry last)

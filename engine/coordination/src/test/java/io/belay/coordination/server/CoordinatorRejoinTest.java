@@ -4,17 +4,22 @@ import static io.belay.coordination.server.Group.ALPHA;
 import static io.belay.coordination.server.Group.acquirePermit;
 import static io.belay.coordination.server.Group.arbiter;
 import static io.belay.coordination.server.Group.releaseForBoth;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.cluster.ClusterBackup;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.belay.coordination.CoordinationState;
+import io.belay.coordination.CoordinatorArbiter;
 import io.belay.transport.Await;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -38,6 +43,52 @@ class CoordinatorRejoinTest
     void stop()
     {
         CloseHelper.close(group);
+    }
+
+    /** The permit is committed on c1 and c3. Once c1 has lost it, c1 and c2 are a majority that knows nothing of it. */
+    @Test
+    void shouldNotElectStaleCoordinatorWithTheVoteOfAnEmptyOne() throws IOException
+    {
+        group = new Group(3, directory).startAll();
+        final CoordinatorArbiter arbiter = releaseForBoth(arbiter(1, group.log()));
+        Await.until("all take part", () -> group.isParticipating("c2"));
+        group.stop("c2");
+        acquirePermit(arbiter, ALPHA);
+        group.running().forEach(group::stop);
+        IoUtil.delete(group.directoryOf("c1").toFile(), false);
+
+        group.start("c1"); // Alone, it cannot know that the cluster is not new.
+        group.start("c2");
+        final CoordinatorAdminClient.CoordinatorQueryResult withoutC3 = group.query(8);
+        assertNull(withoutC3.leader());
+        assertEquals(Set.of("c1", "c2"), withoutC3.reached());
+
+        group.start("c3");
+        for (final String name : group.running())
+        {
+            group.awaitState(name, CoordinatorRejoinTest::hasPermit);
+        }
+    }
+
+    @Test
+    void shouldContinueTheOnlyRemainingLogIfAllCoordinatorsAreRunning() throws IOException
+    {
+        group = new Group(3, directory).startAll();
+        acquirePermit(releaseForBoth(arbiter(1, group.log())), ALPHA);
+        group.awaitState("c2", CoordinatorRejoinTest::hasPermit);
+        group.running().forEach(group::stop);
+        IoUtil.delete(group.directoryOf("c1").toFile(), false);
+        IoUtil.delete(group.directoryOf("c3").toFile(), false);
+
+        List.of("c2", "c1", "c3").forEach(group::start);
+
+        group.awaitState("c1", CoordinatorRejoinTest::hasPermit);
+        group.awaitState("c3", CoordinatorRejoinTest::hasPermit);
+    }
+
+    private static boolean hasPermit(final CoordinationState state)
+    {
+        return state.permits().containsKey("BTC-USD") && 1 == state.permits().get("BTC-USD").nodeId();
     }
 
     /** A member deletes its log before it copies another member's, and may be killed in between. */
@@ -84,7 +135,7 @@ class CoordinatorRejoinTest
         group.leader(group.log());
         group.start(name);
         Await.until(name + " participates", () -> group.isParticipating(name), group::errors);
-        group.awaitState(name, (state) -> 1 == state.permits().get("BTC-USD").nodeId());
+        group.awaitState(name, CoordinatorRejoinTest::hasPermit);
     }
 
     /** Aeron Cluster would not start without the listed snapshot. */

@@ -136,23 +136,24 @@ class CoordinatorTest
      * members runs, because a member in this state keeps losing its session with the leader.
      */
     @Test
-    void shouldRestartWhenItsServiceCannotJoinTheLog()
+    void shouldRestartWhenItsServiceCannotJoinTheLog() throws IOException
     {
+        group = new Group(3, directory).startAll();
+        releaseForBoth(arbiter(1, group.log()));
+        group.awaitState("c1", (state) -> null != state.permits().get("BTC-USD"));
+        group.running().forEach(group::stop);
         final List<ErrorHandler> incarnations = new CopyOnWriteArrayList<>();
-        try (Coordinator member = Coordinator.prepare(Group.onFreePorts(3), "c1", directory, (context) ->
+        group.start("c1", (context) ->
         {
             incarnations.add(context.errorHandler());
 
             return MediaDriver.launch(context);
-        }, (error) -> {}, () -> {}))
-        {
-            member.start(CoordinatorLog.Listener.NONE);
+        });
 
-            incarnations.get(0).onError(
-                new ClusterException("Cluster log must be contiguous for joining image: expectedPosition=96 joinPosition=864"));
+        incarnations.get(0).onError(
+            new ClusterException("Cluster log must be contiguous for joining image: expectedPosition=96 joinPosition=864"));
 
-            Await.until("the coordinator restarts", () -> incarnations.size() > 1);
-        }
+        Await.until("the coordinator restarts", () -> incarnations.size() > 1);
     }
 
     /** Writing to a mapped page on a full tmpfs throws such an Error. */
