@@ -1,5 +1,6 @@
 package io.belay.cli.watch;
 
+import io.belay.coordination.DegradedPermit;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.coordination.server.CoordinatorAdminClient;
 import io.belay.driver.BelayDriver;
@@ -20,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -152,7 +154,16 @@ public final class ClusterPoller implements AutoCloseable
                     new NodeView(name, endpoints.get(name), reports.get(name), nodeClient.isOldVersion(name), sites.get(name)))
                 .toList(),
             null == members ? List.of() : members.all().stream().map(this::coordinator).toList(),
-            markets.configured());
+            markets.configured(),
+            reportedMarkets()::contains);
+    }
+
+    /** Returns the markets that both replicas have reported to the coordinators. */
+    private Set<String> reportedMarkets()
+    {
+        return null == queryResult || null == queryResult.state() ? Set.of() : queryResult.state().permits().values().stream()
+            .filter((permit) -> permit.replicaSet().isReportedByBoth()).map(DegradedPermit::marketName)
+            .collect(Collectors.toSet());
     }
 
     private CoordinatorAdminClient.CoordinatorQueryResult queryCoordinators()

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -60,12 +61,14 @@ public record ClusterView(
      *
      * @param marketNames the configured markets; other markets that the nodes report are included too, and deleted ones
      *                    are omitted.
+     * @param canGetPermit whether the coordinators have the reports that they need to let a market run degraded.
      */
     public static ClusterView of(
         final Instant time,
         final List<NodeView> nodes,
         final List<Coordinator> coordinators,
-        final Collection<String> marketNames)
+        final Collection<String> marketNames,
+        final Predicate<String> canGetPermit)
     {
         final Map<String, Map<String, NodeStatus.Market>> rows = new TreeMap<>();
         marketNames.forEach((name) -> rows.put(name, new TreeMap<>()));
@@ -78,7 +81,8 @@ public record ClusterView(
             unavailableCount > 0 && unavailableCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
         final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
         final List<MarketView> markets = rows.entrySet().stream()
-            .map((market) -> MarketView.of(market.getKey(), market.getValue(), effectWithArbiter, oldNodes))
+            .map((market) -> MarketView.of(market.getKey(), market.getValue(),
+                canGetPermit.test(market.getKey()) ? effectWithArbiter : "stops", oldNodes))
             .map(new ServiceHealth(nodes)::apply)
             .map((market) -> FollowerHealth.apply(market, rows.get(market.name())))
             .map((market) -> MarketLifecycle.apply(market, rows.get(market.name()).values())).toList();

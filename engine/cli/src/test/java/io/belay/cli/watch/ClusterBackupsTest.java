@@ -46,7 +46,7 @@ class ClusterBackupsTest
 
     private static ClusterView view(final NodeView... nodes)
     {
-        return ClusterView.of(Instant.EPOCH, List.of(nodes), List.of(), List.of("M"));
+        return ClusterView.of(Instant.EPOCH, List.of(nodes), List.of(), List.of("M"), (any) -> true);
     }
 
     @ParameterizedTest

@@ -52,7 +52,8 @@ class ClusterViewTest
     private static ClusterView view(
         final NodeStatus.Market alpha, final NodeStatus.Market beta, final List<ClusterView.Coordinator> coordinators)
     {
-        return ClusterView.of(Instant.EPOCH, List.of(node("alpha", alpha, 0), node("beta", beta, 0)), coordinators, List.of("M"));
+        return ClusterView.of(Instant.EPOCH, List.of(node("alpha", alpha, 0), node("beta", beta, 0)), coordinators, List.of("M"),
+            (any) -> true);
     }
 
     private static String summary(final ClusterView view)
@@ -97,7 +98,8 @@ class ClusterViewTest
     private static ClusterView withOldNode(final String name, final NodeStatus.Market beta)
     {
         return ClusterView.of(
-            Instant.EPOCH, List.of(new NodeView(name, "h:1", null, true), node("beta", beta, 0)), List.of(), List.of("M"));
+            Instant.EPOCH, List.of(new NodeView(name, "h:1", null, true), node("beta", beta, 0)), List.of(), List.of("M"),
+            (any) -> true);
     }
 
     @Test
@@ -122,7 +124,8 @@ class ClusterViewTest
         for (final int w : List.of(1, 2))
         {
             assertEquals(2 == w ? ClusterHealth.DOWN : ClusterHealth.AT_RISK, ClusterView.of(
-                Instant.EPOCH, List.of(node("alpha", live(w, Alone.OWNER), 0), full), List.of(), List.of("M")).health());
+                Instant.EPOCH, List.of(node("alpha", live(w, Alone.OWNER), 0), full), List.of(), List.of("M"),
+                (any) -> true).health());
         }
     }
 
@@ -130,7 +133,8 @@ class ClusterViewTest
     void shouldNotTrustStalledNode()
     {
         final ClusterView view =
-            ClusterView.of(Instant.EPOCH, List.of(node("alpha", live(1, Alone.OWNER), 5_000)), List.of(), List.of("M"));
+            ClusterView.of(Instant.EPOCH, List.of(node("alpha", live(1, Alone.OWNER), 5_000)), List.of(), List.of("M"),
+                (any) -> true);
 
         assertEquals("DOWN UNKNOWN ", summary(view));
         assertEquals("STALLED", view.nodes().get(0).state());
@@ -146,6 +150,15 @@ class ClusterViewTest
         assertEquals("AT_RISK 2 OWNERS loses data", summary(view(live(1, Alone.OWNER), live(1, Alone.OWNER), List.of())));
         assertEquals("AT_RISK LIVE may stop", summary(view(live(2, Alone.ARBITER), following,
             List.of(DECIDING.get(0), new ClusterView.Coordinator("c2", "h:2", "AWAY")))));
+    }
+
+    @Test
+    void shouldNotPromiseFailoverOfAMarketThatTheCoordinatorsDoNotKnow()
+    {
+        final List<NodeView> nodes =
+            List.of(node("alpha", live(2, Alone.ARBITER), 0), node("beta", row(false, FOLLOWING, 2, Alone.ARBITER, 1), 0));
+
+        assertEquals("WELL LIVE stops", summary(ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false)));
     }
 
     @Test
@@ -220,11 +233,12 @@ class ClusterViewTest
             NodeBackups.NONE, "{}", List.of(),
             MachineReport.parse(new MachineReport(Map.of(), false, Map.of(), Set.of("M")).format())));
         final ClusterView view = ClusterView.of(
-            Instant.EPOCH, List.of(alpha, node("beta", row(false, 0, 2, Alone.OWNER, 0), 0)), List.of(), List.of("M"));
+            Instant.EPOCH, List.of(alpha, node("beta", row(false, 0, 2, Alone.OWNER, 0), 0)), List.of(), List.of("M"),
+            (any) -> true);
 
         assertEquals(List.of(), view.markets());
         assertEquals(ClusterHealth.WELL, view.health());
         assertEquals(ClusterHealth.DOWN,
-            ClusterView.of(Instant.EPOCH, List.of(node("alpha", null, 0)), List.of(), List.of()).health());
+            ClusterView.of(Instant.EPOCH, List.of(node("alpha", null, 0)), List.of(), List.of(), (any) -> true).health());
     }
 }

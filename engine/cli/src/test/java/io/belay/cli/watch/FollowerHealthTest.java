@@ -39,7 +39,7 @@ class FollowerHealthTest
         final NodeReport report = new NodeReport(0, 0, Map.of(NodeField.STARTED, 1L), List.of(row), NodeBackups.NONE);
 
         return ClusterView.of(Instant.EPOCH, List.of(new NodeView(OWNER == role ? "alpha" : "gamma", "h:1", report)),
-            List.of(new ClusterView.Coordinator("c1", "h:1", "LEADS")), List.of("M"));
+            List.of(new ClusterView.Coordinator("c1", "h:1", "LEADS")), List.of("M"), (any) -> true);
     }
 
     private static MarketFollower follower(final boolean isRemote, final State state)

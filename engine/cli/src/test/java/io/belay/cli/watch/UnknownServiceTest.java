@@ -42,7 +42,8 @@ class UnknownServiceTest
             MachineReport.parse(new MachineReport(problems, true, Map.of()).format()));
 
         final String json =
-            ClusterView.of(Instant.EPOCH, List.of(new NodeView("alpha", "h:1", report)), List.of(), List.of()).json();
+            ClusterView.of(Instant.EPOCH, List.of(new NodeView("alpha", "h:1", report)), List.of(), List.of(),
+                (any) -> true).json();
 
         assertTrue(json.contains("\"stoppedServices\":[\"kv\"],\"unknownServices\":[\"files\"]"), json);
     }
