@@ -36,7 +36,7 @@ enum ClusterTuning
     },
 
     /**
-     * For fast failover on a shared machine: parking threads, and the shortest timeouts that cause no spurious elections.
+     * For fast failover on a shared machine: parking threads, and the failure timeout that the benchmark gives Belay.
      */
     FAILOVER
     {
@@ -65,7 +65,7 @@ enum ClusterTuning
         }
     };
 
-    static final long HEARTBEAT_TIMEOUT_MS = Long.getLong(FollowerGoals.CLUSTER_TIMEOUT_PROPERTY, 750);
+    static final long HEARTBEAT_TIMEOUT_MS = Long.getLong(FollowerGoals.CLUSTER_TIMEOUT_PROPERTY, 500);
     static final long HEARTBEAT_INTERVAL_MS = 50;
     static final long ELECTION_TIMEOUT_MS = 150;
     static final long ELECTION_INTERVAL_MS = 20;

@@ -55,7 +55,7 @@ public final class RebuildDirectory
     /** Returns whether an unfinished rebuild has begun its journal. */
     boolean hasPartialJournal()
     {
-        return Files.isDirectory(work.resolve(Rebuild.JOURNAL)) && Files.notExists(directory.resolve(Rebuild.JOURNAL));
+        return isUnfinished() && Files.isDirectory(work.resolve(Rebuild.JOURNAL));
     }
 
     /**
