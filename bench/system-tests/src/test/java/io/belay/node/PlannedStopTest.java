@@ -16,6 +16,7 @@ import io.belay.fixture.Cluster;
 import io.belay.fixture.JournalContent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class PlannedStopTest
 
     /** A crash would be noticed only after an hour, so the takeover must come from the graceful shutdown. */
     @Test
+    @Tag("slow")
     void shouldContinueAtRemainingNodeAndFailBackAfterRestart()
     {
         // A graceful shutdown skips a peer that looks unresponsive or stalled, as one can on a busy machine.

@@ -17,6 +17,7 @@ import io.belay.fixture.Cluster;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ class UnknownHostTest
     }
 
     @Test
+    @Tag("slow")
     void shouldServeWithoutPeerAndConnectOnceItsNameResolves()
     {
         final RunningNode beta = cluster.start(BETA);

@@ -21,6 +21,7 @@ import io.belay.node.RunningNode;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class DiscardedHistoryTest
     }
 
     @Test
+    @Tag("slow")
     void shouldNotRestoreSnapshotOfDiscardedHistory() throws IOException
     {
         cluster = Cluster.withDriver(directory)

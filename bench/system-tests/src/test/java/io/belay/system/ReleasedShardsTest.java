@@ -76,6 +76,7 @@ class ReleasedShardsTest
     /** Alpha's replicas open their database files, and beta's are restored from the snapshots. */
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
+    @Tag("slow")
     void shouldFinishTheMoveAndResolveTheTransactions(final Release release) throws IOException
     {
         startNodes(release);

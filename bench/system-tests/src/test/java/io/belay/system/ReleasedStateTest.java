@@ -93,6 +93,7 @@ class ReleasedStateTest
 
     /** These nodes have been upgraded through all releases, and still have journal files of each. */
     @Test
+    @Tag("slow")
     void shouldResumeTheNodesClientsAndReadersOfTheNewestRelease() throws IOException
     {
         assertResumes(Release.newest());

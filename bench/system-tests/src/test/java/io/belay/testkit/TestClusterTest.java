@@ -18,6 +18,7 @@ import io.belay.support.child.ChildProcess;
 import io.belay.support.child.Jvm;
 import io.belay.transport.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -42,6 +43,7 @@ class TestClusterTest
     private Path directory;
 
     @Test
+    @Tag("slow")
     void shouldKeepEachAppendThroughHandOversFailoversPausesAndRestarts()
     {
         final TestCluster cluster = TestCluster.start(directory.resolve("with a space"), ORDERS, TRADES);

@@ -12,6 +12,7 @@ import java.util.List;
 
 import io.belay.bench.load.LoadException;
 import io.belay.support.child.ChildProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,7 @@ class ChildProcessTest
     }
 
     @Test
+    @Tag("slow")
     void shouldKillProcessThatIgnoresSignal() throws Exception
     {
         final ChildProcess child =

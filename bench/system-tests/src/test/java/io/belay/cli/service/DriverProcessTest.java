@@ -28,6 +28,7 @@ class DriverProcessTest
     private Path folder;
 
     @Test
+    @Tag("slow")
     void shouldExitWith143AndRemoveDirectoryWhenTerminated()
     {
         final Path directory = folder.resolve("driver");
