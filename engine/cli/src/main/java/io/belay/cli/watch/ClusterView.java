@@ -129,7 +129,9 @@ public record ClusterView(
             "down, unreachable, or using a different secret")));
         if (!coordinators.isEmpty() && !hasLeader(coordinators))
         {
-            reasons.add("the coordinators have no leader: no market can switch to W=1 until a majority of them is running");
+            reasons.add("the coordinators have no leader: no market can switch to W=1 until a majority of them is running" +
+                (2 * coordinators.stream().filter(Coordinator::isParticipating).count() > coordinators.size() ?
+                ", not counting any with an empty directory" : ""));
         }
 
         coordinators.stream().filter((each) -> !each.isParticipating())

@@ -140,7 +140,8 @@ final class Canvass implements AutoCloseable
         }
 
         if (NewLeadershipTermDecoder.TEMPLATE_ID == header.templateId() &&
-            response.wrapAndApplyHeader(buffer, offset, header).logLeadershipTermId() == term)
+            response.wrapAndApplyHeader(buffer, offset, header).logLeadershipTermId() == term &&
+            (NO_TERM != term || isLeaderLogOnQuorum()))
         {
             leaderInfo = new LeaderLogInfo(response.leaderMemberId(), response.leaderRecordingId(),
                 response.leadershipTermId() > term ? response.nextTermBaseLogPosition() : Long.MAX_VALUE,
@@ -156,6 +157,15 @@ final class Canvass implements AutoCloseable
         }
 
         return true;
+    }
+
+    /**
+     * A new leader responds before its followers have copied its log. If an empty coordinator joined then and the leader failed,
+     * it could elect a follower that is still stale.
+     */
+    private boolean isLeaderLogOnQuorum()
+    {
+        return response.commitPosition() >= response.termBaseLogPosition();
     }
 
     @Override

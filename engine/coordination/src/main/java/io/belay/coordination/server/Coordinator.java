@@ -72,7 +72,7 @@ public final class Coordinator implements AutoCloseable
      * @param drivers      launches the coordinator's media driver.
      * @param errorHandler receives errors on any thread. Each kind of error is reported once, because Aeron repeats them.
      * @param onTerminated called on one of the coordinator's threads if it terminates unexpectedly. It must then be closed.
-     * @return the coordinator, which the caller must start or close. It participates once a majority is running.
+     * @return the coordinator, which the caller must start or close.
      * @throws CoordinatorRefusedException if the directory or a port cannot be used, or shared memory is short.
      * @throws IllegalArgumentException if no member has that name.
      */

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -56,6 +58,7 @@ final class CoordinatorRejoin
     private final CoordinatorDirectory directory;
     private final CoordinatorContexts contexts;
     private final Aeron aeron;
+    private final Set<String> warnings = new HashSet<>();
 
     /**
      * Creates the rejoin procedure for one start of a coordinator.
@@ -155,33 +158,48 @@ final class CoordinatorRejoin
      */
     void awaitOthers(final long timeoutNs, final Runnable onWait, final BooleanSupplier isCancelled)
     {
-        final long startNs = System.nanoTime();
-        boolean hasWarned = false;
+        final long warnNs = System.nanoTime() + WARN_AFTER_NS;
         do
         {
             try (Canvass canvass = newCanvass(Canvass.NO_TERM))
             {
+                final long heardAllNs = System.nanoTime() + timeoutNs; // The first reports to arrive must not decide.
                 while (null == canvass.leaderInfo())
                 {
                     onWait.run();
                     canvass.exchange();
                     final long nowNs = System.nanoTime();
-                    if (isCancelled.getAsBoolean() || canvass.peerLogs().allowsEmptyVote(nowNs))
+                    if (isCancelled.getAsBoolean() || (nowNs - heardAllNs > 0 && canvass.peerLogs().allowsEmptyVote(nowNs)))
                     {
                         return;
                     }
 
-                    if (!hasWarned && nowNs - startNs > WARN_AFTER_NS && canvass.peerLogs().hasAnyLog(nowNs))
+                    if (canvass.peerLogs().hasAnyLog(nowNs))
                     {
-                        hasWarned = true;
-                        Loggers.of(Coordinator.class).log(WARNING, "WARNING coordinator " + self.name() + " has an empty " +
-                            "directory, and does not vote until the other coordinators have elected a leader: start those that " +
+                        warnOnce(warnNs, "does not vote until the other coordinators have elected a leader: start those that " +
                             "are down. If their disks are lost too, start them with empty directories.");
                     }
                 }
             }
+
+            if (prepare(timeoutNs, isCancelled))
+            {
+                return;
+            }
+
+            warnOnce(warnNs, "cannot get the log from the leader: check that all " + GroupMembers.PORT_COUNT + " UDP ports of " +
+                "each coordinator are open.");
         }
-        while (!prepare(timeoutNs, isCancelled));
+        while (!isCancelled.getAsBoolean());
+    }
+
+    private void warnOnce(final long warnNs, final String problem)
+    {
+        if (System.nanoTime() - warnNs > 0 && warnings.add(problem))
+        {
+            Loggers.of(Coordinator.class).log(
+                WARNING, "WARNING coordinator " + self.name() + " has an empty directory, and " + problem);
+        }
     }
 
     private Canvass newCanvass(final long term)
