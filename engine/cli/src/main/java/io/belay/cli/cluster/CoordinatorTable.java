@@ -47,7 +47,8 @@ final class CoordinatorTable
         if (null == queryResult.leader())
         {
             out.println(isMajorityReachable(members, queryResult) ?
-                "no leader: an election is in progress, so try again in a few seconds" :
+                "no leader: an election is in progress, so try again in a few seconds; if this lasts, look for a coordinator " +
+                "that logs 'has an empty directory', and see runbooks/coordinators-down.md in the manual" :
                 "no leader: there is no quorum until a majority of the coordinators is running");
         }
         if (null == queryResult.leader() && queryResult.reached().isEmpty())
