@@ -20,7 +20,8 @@ final class SimRun
     private static final long HEAL_NS = 6 * SimNode.RETRY_NS + 2 * SimNode.REPLICA_TIMEOUT_NS;
     private static final long FILES_STEP_NS = 300_000_000L;
     private static final int FILL_BEATS_MAX = 600;
-    private static final int ANSWER_ROUNDS_MAX = 40;
+    /** {@link SimIoThread} completes an fsync in one of three duty cycles, so a long campaign sees one that takes over 40. */
+    private static final int ANSWER_ROUNDS_MAX = 200;
 
     private final Schedule schedule;
     private final Trace trace;
