@@ -27,6 +27,8 @@ final class ComparedLoad implements LoadedSystem
     private static final Set<String> COUNTED_SYSTEMS = Set.of(Goals.BELAY, Goals.BELAY_MARKETS, Goals.VARIANT);
     private static final int COUNTED_IN_FLIGHT = 256;
     private static final long COUNTED_NS = 1_000_000_000;
+    /** A node with 1,000 markets publishes its counters only every 400 ms. */
+    private static final long COUNTED_WITH_MARKETS_NS = 4_000_000_000L;
 
     private final String name;
     private final List<LoadPlan> plans;
@@ -87,7 +89,8 @@ final class ComparedLoad implements LoadedSystem
             return;
         }
 
-        final LoadPlan plan = LoadPlan.closed(COUNTED_IN_FLIGHT, plans.get(0).bytes(), 0, COUNTED_NS).over(settings.markets());
+        final long countedNs = Goals.BELAY_MARKETS.equals(name) ? COUNTED_WITH_MARKETS_NS : COUNTED_NS;
+        final LoadPlan plan = LoadPlan.closed(COUNTED_IN_FLIGHT, plans.get(0).bytes(), 0, countedNs).over(settings.markets());
         final DeviceBytes device = new DeviceBytes(Path.of("/proc"), cluster.nodePids());
         device.awaitQuiet();
         device.begin();

@@ -20,10 +20,10 @@ import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
 
 /**
- * Measures the bytes per append that the threads of two nodes allocate during a load, from counters that the nodes publish ten
- * times per second. Allocation before and after the load, such as for a client's connection, is excluded, as is the roll to a new
- * journal file. One-time growth, such as a larger buffer for appends in flight, affects only one sample of many, so the median
- * reflects the steady state.
+ * Measures the bytes per append that the threads of two nodes allocate during a load, from counters that the nodes publish up to
+ * ten times per second. Allocation before and after the load, such as for a client's connection, is excluded, as is the roll to a
+ * new journal file. One-time growth, such as a larger buffer for appends in flight, affects only one sample of many, so the
+ * median reflects the steady state.
  */
 final class NodeAllocationMeter
 {
@@ -66,6 +66,11 @@ final class NodeAllocationMeter
         }
 
         final Sample sample = readCounters();
+        if (null != last && sample.appends == last.appends)
+        {
+            return; // A node with many markets publishes its counters less often than they are read.
+        }
+
         final boolean hadRolled = hasRolled;
         hasRolled = null == last || sample.files != last.files;
         if (!hasRolled && !hadRolled)
@@ -80,8 +85,6 @@ final class NodeAllocationMeter
     /** Returns the allocation in the intervals without a file roll; empty if there were no appends. */
     List<BenchFile.Figure> figures()
     {
-        intervals.removeIf((interval) -> 0 == interval.appends);
-
         return intervals.isEmpty() ? List.of() : List.of(
             figure("allocated.owner", "owner's thread", Sample::owner),
             figure("allocated.journal", "owner's journal thread", Sample::ownerJournal),
