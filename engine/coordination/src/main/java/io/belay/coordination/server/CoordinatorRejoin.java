@@ -177,7 +177,8 @@ final class CoordinatorRejoin
                     if (canvass.peerLogs().hasAnyLog(nowNs))
                     {
                         warnOnce(warnNs, "does not vote until the other coordinators have elected a leader: start those that " +
-                            "are down. If their disks are lost too, start them with empty directories.");
+                            "are down. If more than half have lost their disks, recreate the coordinator cluster: see " +
+                            "runbooks/coordinators-down.md in the manual.");
                     }
                 }
             }
