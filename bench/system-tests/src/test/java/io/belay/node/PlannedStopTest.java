@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client keeps appending through a rolling restart of its nodes. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class PlannedStopTest
 {
     private static final String BTC = "BTC-USD";
@@ -48,7 +49,6 @@ class PlannedStopTest
 
     /** A crash would be noticed only after an hour, so the takeover must come from the graceful shutdown. */
     @Test
-    @Tag("slow")
     void shouldContinueAtRemainingNodeAndFailBackAfterRestart()
     {
         // A graceful shutdown skips a peer that looks unresponsive or stalled, as one can on a busy machine.

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose peer's host name temporarily does not resolve. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class UnknownHostTest
 {
     private static final String HOST = "beta.invalid";
@@ -59,7 +60,6 @@ class UnknownHostTest
     }
 
     @Test
-    @Tag("slow")
     void shouldServeWithoutPeerAndConnectOnceItsNameResolves()
     {
         final RunningNode beta = cluster.start(BETA);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * must not reappear.
  */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class DiscardedHistoryTest
 {
     private static final String BTC = "BTC-USD";
@@ -71,7 +72,6 @@ class DiscardedHistoryTest
     }
 
     @Test
-    @Tag("slow")
     void shouldNotRestoreSnapshotOfDiscardedHistory() throws IOException
     {
         cluster = Cluster.withDriver(directory)

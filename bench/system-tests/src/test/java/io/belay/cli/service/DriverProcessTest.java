@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code belay driver} as a process of its own, so that it can be sent signals. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class DriverProcessTest
 {
     @TempDir
     private Path folder;
 
     @Test
-    @Tag("slow")
     void shouldExitWith143AndRemoveDirectoryWhenTerminated()
     {
         final Path directory = folder.resolve("driver");
@@ -45,7 +45,6 @@ class DriverProcessTest
     }
 
     @Test
-    @Tag("slow")
     void shouldReplaceFilesOfKilledDriver()
     {
         final Path directory = folder.resolve("driver");
@@ -64,7 +63,6 @@ class DriverProcessTest
     }
 
     @Test
-    @Tag("slow")
     void shouldStartOnlyOneOfManyProcessesAndReportItToOthers()
     {
         final Path directory = folder.resolve("driver");
