@@ -266,10 +266,30 @@ public final class RemoteFrames
         }
     }
 
-    /** Once all servers have timed out, one that is listening gets more time, because a new session would repeat its work. */
+    /**
+     * A server that is not listening gets less time if another one is. Once all servers have timed out, one that is listening
+     * gets more time, because a new session would repeat its work.
+     */
     private long startTimeoutNs()
     {
-        return startTimeoutCount >= servers.size() && server.requests().isConnected() ? SLOW_START_TIMEOUT_NS : START_TIMEOUT_NS;
+        if (!server.requests().isConnected())
+        {
+            return isAnyServerConnected() ? SERVER_TIMEOUT_NS : START_TIMEOUT_NS;
+        }
+
+        return startTimeoutCount >= servers.size() ? SLOW_START_TIMEOUT_NS : START_TIMEOUT_NS;
+    }
+
+    /** Returns whether any server is listening, even if it has not responded yet. */
+    boolean isAnyServerConnected()
+    {
+        boolean isConnected = false;
+        for (int i = 0; i < servers.size(); i++)
+        {
+            isConnected |= servers.get(i).requests().isConnected();
+        }
+
+        return isConnected;
     }
 
     private boolean sendHeartbeat(final long nowNs)

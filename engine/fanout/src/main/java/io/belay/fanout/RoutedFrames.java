@@ -136,10 +136,9 @@ final class RoutedFrames
             .orElseGet(() -> addSession().continueAt(server));
     }
 
-    /** Returns whether any server is listening, even if it has not responded yet. */
     boolean isAnyServerConnected()
     {
-        return servers.stream().anyMatch((server) -> server.requests().isConnected());
+        return sessions.get(0).isAnyServerConnected();
     }
 
     private boolean isStale()

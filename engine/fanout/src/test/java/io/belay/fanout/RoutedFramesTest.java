@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 
 import io.belay.journal.tools.WalEntries;
+import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
@@ -43,6 +44,7 @@ class RoutedFramesTest
         private final FakeLog log = new FakeLog();
         private final Set<String> received = new HashSet<>();
         private final Map<String, WalEntries> entries = new HashMap<>();
+        private final InboundStream requests;
         private final ReadServer server;
         private boolean isDown;
         private boolean isNameInUse;
@@ -50,8 +52,9 @@ class RoutedFramesTest
 
         Node(final int index)
         {
-            server = new ReadServer(network.inbound("server" + index, 1, SourceListener.NONE),
-                (endpoint, length) -> network.outbound(endpoint, 1), this::open, () -> nowNs, Assertions::fail);
+            requests = network.inbound("server" + index, 1, SourceListener.NONE);
+            server = new ReadServer(
+                requests, (endpoint, length) -> network.outbound(endpoint, 1), this::open, () -> nowNs, Assertions::fail);
         }
 
         private FrameSource open(final BelayReader.Context wanted)
@@ -177,6 +180,31 @@ class RoutedFramesTest
         run(1_500);
         assertAllRead();
         assertEquals(1, reader.reconnectCount());
+    }
+
+    @Test
+    void shouldSkipAServerThatIsNotListeningAfterASecond()
+    {
+        btc.assign(0, 1).append(3);
+        nodes.get(0).isDown = true;
+        nodes.get(0).requests.close();
+        open(false, btc.name);
+        run(1_500);
+
+        assertAllRead();
+    }
+
+    @Test
+    void shouldWaitLongerForAServerThatIsListening()
+    {
+        btc.assign(0, 1).append(3);
+        nodes.get(0).isDown = true;
+        open(false, btc.name);
+        run(2_500);
+
+        assertEquals(Map.of(), readTxids);
+        run(1_000);
+        assertAllRead();
     }
 
     @Test
