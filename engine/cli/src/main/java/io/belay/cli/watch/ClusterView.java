@@ -3,6 +3,7 @@ package io.belay.cli.watch;
 import io.belay.node.MarketBackup;
 import io.belay.node.MarketField;
 import io.belay.node.MarketFollower;
+import io.belay.node.MayGoAlone;
 import io.belay.node.MetricDefinition;
 import io.belay.node.NodeCounters.NodeField;
 import io.belay.node.NodeStatus;
@@ -121,8 +122,7 @@ public record ClusterView(
         markets.stream().filter((market) -> ClusterHealth.WELL != market.health())
             .sorted(Comparator.comparing(MarketView::health).reversed())
             .collect(Collectors.groupingBy(MarketView::advice, LinkedHashMap::new, Collectors.toList()))
-            .forEach((advice, group) -> reasons.add((group.size() > 2 ? group.size() + " markets" :
-                group.stream().map(MarketView::name).collect(Collectors.joining(", "))) + ": " + advice));
+            .forEach((advice, group) -> reasons.add(namesOf(group) + ": " + advice));
         nodes.stream().filter((node) -> !node.isUp()).forEach((node) -> reasons.add("node " + node.name() + ": " +
             (null != node.report() ? node.state().toLowerCase(Locale.ROOT) + "; run 'belay status' on its machine" :
             node.isOldVersion() ? "runs an earlier version, which cannot report its state; run 'belay status' on its machine" :
@@ -145,10 +145,34 @@ public record ClusterView(
         return reasons;
     }
 
-    /** Returns one message for each stopped service that does not affect the health, because its node does not require it. */
+    /**
+     * Returns the problems that do not affect the health: stopped services that their node does not require, and markets that the
+     * coordinators do not know, which normally lasts only a moment.
+     */
     public List<String> warnings()
     {
-        return nodes.stream().filter((node) -> !node.machine().isDegraded()).flatMap(NodeView::serviceMessages).toList();
+        final List<String> warnings = new ArrayList<>();
+        nodes.stream().filter((node) -> !node.machine().isDegraded()).flatMap(NodeView::serviceMessages).forEach(warnings::add);
+        final List<MarketView> unknown = markets.stream().filter(ClusterView::stopsDespiteCoordinators).toList();
+        if (!unknown.isEmpty() && hasLeader(coordinators))
+        {
+            warnings.add(namesOf(unknown) + ": cannot fail over until both nodes have reported to the coordinators; if these " +
+                "were recreated, restart the nodes one at a time");
+        }
+
+        return warnings;
+    }
+
+    private static boolean stopsDespiteCoordinators(final MarketView market)
+    {
+        return ClusterHealth.WELL == market.health() && "stops".equals(market.nextFailureEffect()) &&
+            MayGoAlone.COORDINATORS == market.row().mayGoAlone() && !market.row().isJustCreated();
+    }
+
+    private static String namesOf(final List<MarketView> group)
+    {
+        return group.size() > 2 ? group.size() + " markets" :
+            group.stream().map(MarketView::name).collect(Collectors.joining(", "));
     }
 
     /** Returns this view as one JSON object on one line. */

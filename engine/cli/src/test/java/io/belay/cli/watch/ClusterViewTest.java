@@ -157,8 +157,12 @@ class ClusterViewTest
     {
         final List<NodeView> nodes =
             List.of(node("alpha", live(2, Alone.ARBITER), 0), node("beta", row(false, FOLLOWING, 2, Alone.ARBITER, 1), 0));
+        final ClusterView unknown = ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false);
 
-        assertEquals("WELL LIVE stops", summary(ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false)));
+        assertEquals("WELL LIVE stops", summary(unknown));
+        assertTrue(unknown.warnings().toString().startsWith("[M: cannot fail over until"), unknown.warnings()::toString);
+        assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> true).warnings());
+        assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, List.of(), List.of("M"), (any) -> false).warnings());
     }
 
     @Test
