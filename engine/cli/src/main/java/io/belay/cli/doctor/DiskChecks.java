@@ -15,6 +15,7 @@ import io.belay.driver.Check;
 import io.belay.driver.Machine;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.WriteMode;
+import io.belay.node.config.FilesKeys;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.support.internal.CopyOnWrite;
 
@@ -67,6 +68,28 @@ final class DiskChecks
         checks.addAll(fsyncChecks.of(existing, device, journal, node.config().diskTimeoutNs()));
 
         return checks;
+    }
+
+    /** Checks that a backup directory does not share the journal's file system. Other file systems may still share its disk. */
+    Check backup(final ConfiguredNode node, final Path backupDirectory)
+    {
+        final String name = "backup";
+        final String expected = "other storage";
+        final Optional<String> journalDevice = deviceOf(node.config().directory());
+        final Optional<String> backupDevice = deviceOf(backupDirectory);
+        if (journalDevice.isEmpty() || backupDevice.isEmpty())
+        {
+            return Check.unknown(name, expected, "the kernel lists no mount for the journal or for " + backupDirectory);
+        }
+
+        return !journalDevice.equals(backupDevice) ? Check.of(name, "other file system", expected) :
+            Check.of(name, "journal's disk", expected).warning(backupDirectory + " would be lost together with the journal",
+                "mount a shared file system there, or set " + FilesKeys.COLD + " to s3://bucket/prefix");
+    }
+
+    private Optional<String> deviceOf(final Path path)
+    {
+        return Mount.of(files, realPath(Machine.nearestExisting(path.toAbsolutePath()))).map(Mount::device);
     }
 
     private static Path realPath(final Path existing)

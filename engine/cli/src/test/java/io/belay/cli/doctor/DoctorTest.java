@@ -95,6 +95,33 @@ class DoctorTest
     }
 
     @Test
+    void shouldWarnWhenBackupIsOnTheJournalsFileSystem() throws IOException
+    {
+        final Path shared = Files.createDirectory(directory.resolve("shared")).toRealPath();
+        properties.put("belay.files.cold", shared.resolve("belay").toString());
+        assertRow("backup alpha", "journal's disk: warning");
+
+        machine.with("/proc/self/mountinfo",
+            "32 2 254:0 / / rw - ext4 /dev/vda rw\n33 32 0:51 / " + shared + " rw - nfs4 filer:/backup rw");
+        assertRow("backup alpha", "other file system: ok");
+
+        final Path link = Files.createSymbolicLink(shared.resolve("link"), Files.createDirectory(directory.resolve("local")));
+        properties.put("belay.files.cold", link.toString());
+        assertRow("backup alpha", "journal's disk: warning");
+
+        machine.with("/proc/self/mountinfo", "");
+        assertEquals(Check.Result.UNKNOWN, backupChecks().get(0).result());
+
+        properties.put("belay.files.cold", "s3://bucket/prefix");
+        assertEquals(List.of(), backupChecks());
+    }
+
+    private List<Check> backupChecks()
+    {
+        return examine().stream().filter((check) -> check.title().startsWith("backup")).toList();
+    }
+
+    @Test
     void shouldFailWhenDirectoryPathIsFile() throws IOException
     {
         Files.createFile(directory.resolve("disk"));
