@@ -97,7 +97,8 @@ record MarketTableLayout(
 
     static boolean isValid(final UnsafeBuffer table)
     {
-        return VERSION == table.getInt(0, LITTLE_ENDIAN) && table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) >= HEADER_LENGTH;
+        return VERSION == table.getInt(0, LITTLE_ENDIAN) && table.getInt(ROW_LENGTH_OFFSET, LITTLE_ENDIAN) >= HEADER_LENGTH &&
+            fieldsOf(table) >= 0;
     }
 
     static boolean isOf(final UnsafeBuffer table, final long instance)

@@ -1,5 +1,6 @@
 package io.belay.cli.watch;
 
+import com.sun.management.ThreadMXBean;
 import io.belay.node.MarketField;
 import io.belay.node.MarketTable;
 import io.belay.node.NodeBackups;
@@ -12,6 +13,7 @@ import io.belay.sbe.wal.Alone;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
@@ -184,6 +186,7 @@ class ClusterViewTest
     {
         final long seed = Long.getLong("belay.test.seed", 1);
         final Random random = new Random(seed);
+        final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
         for (int i = 0; i < 20_000; i++)
         {
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[84 + random.nextInt(300)]);
@@ -193,7 +196,9 @@ class ClusterViewTest
                 bytes.putInt(offset, 0 == random.nextInt(20) ? random.nextInt() : random.nextInt(1 << random.nextInt(8)));
             }
 
+            final long allocatedBefore = threads.getCurrentThreadAllocatedBytes();
             final NodeReport report = NodeReport.decode(bytes.byteArray(), bytes.capacity());
+            assertTrue(threads.getCurrentThreadAllocatedBytes() - allocatedBefore < 16 << 20, "memory, with seed " + seed);
             assertTrue(null == report || report.markets().size() < 10, "seed " + seed);
         }
     }
