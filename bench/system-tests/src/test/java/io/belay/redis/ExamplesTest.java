@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ class ExamplesTest
     }
 
     @Test
+    @Tag("slow")
     void shouldAppendOnceAndFollowInC() throws IOException, InterruptedException
     {
         assumeTrue(Programs.isOnPath("gcc") && Files.exists(Path.of("/usr/include/hiredis")), "needs gcc and libhiredis-dev");

@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** This version completes what was in progress in the sharded store of a release; see {@link ReleaseShards}. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class ReleasedShardsTest
 {
     @TempDir
@@ -76,7 +77,6 @@ class ReleasedShardsTest
     /** Alpha's replicas open their database files, and beta's are restored from the snapshots. */
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
-    @Tag("slow")
     void shouldFinishTheMoveAndResolveTheTransactions(final Release release) throws IOException
     {
         startNodes(release);
@@ -91,7 +91,6 @@ class ReleasedShardsTest
     /** The released process serves the owner's replicas, as it does halfway through a rolling upgrade. */
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
-    @Tag("slow")
     void shouldAgreeWithAReleasedReplica(final Release release) throws IOException
     {
         startNodes(release);
@@ -135,7 +134,6 @@ class ReleasedShardsTest
 
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
-    @Tag("slow")
     void shouldNotUpgradeWhileAReleasedProcessServesOnlyASpareMarket(final Release release) throws IOException
     {
         startNodes(release);
@@ -158,7 +156,6 @@ class ReleasedShardsTest
     /** The release's own process uploads the logs and the snapshots. */
     @ParameterizedTest
     @EnumSource(from = "FOURTH")
-    @Tag("slow")
     void shouldRebuildTheBackupOfARelease(final Release release) throws IOException
     {
         release.unpack(ReleaseShards.ARCHIVE, directory);
