@@ -171,6 +171,13 @@ class RandomWorldsTest
         }
     }
 
+    /** In this world, an emptied node hears that it created the newest epoch, and gets no heartbeat from the next owner. */
+    @Test
+    void shouldNotMakeAnEmptiedOwnerItsOwnStandby()
+    {
+        run(31_019_028, Mix.LOST_DISKS);
+    }
+
     @Test
     void shouldRunDifferentlyWithDifferentSeed()
     {

@@ -75,7 +75,8 @@ final class MissingOwnerDetector
             final PeerPublisher epochCreator = nodes.publisher(Epoch.nodeId(epoch));
             if (null == epochCreator)
             {
-                return onHello(node.id(), epoch, 0);
+                // An emptied node has nothing to resume. It waits for the notice of a node that can restore its log.
+                return sharedState.chain().isEmpty() ? null : onHello(node.id(), epoch, 0);
             }
 
             epochCreator.hello(market.log().marketId(), epoch, CommonPoint.origin(sharedState.chain()));
