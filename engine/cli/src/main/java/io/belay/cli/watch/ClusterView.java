@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
  * @param markets      the markets, sorted by name.
  * @param backups      the backups by market name, for the markets reported by a node that has a cold tier.
  * @param followers    the followers by market name.
+ * @param unreported   the markets for which the coordinators lack the report of a node.
  */
 public record ClusterView(
     Instant time,
@@ -40,7 +42,8 @@ public record ClusterView(
     List<Coordinator> coordinators,
     List<MarketView> markets,
     Map<String, MarketBackup> backups,
-    Map<String, List<MarketFollower>> followers)
+    Map<String, List<MarketFollower>> followers,
+    Set<String> unreported)
 {
     /**
      * The state of one coordinator.
@@ -81,16 +84,18 @@ public record ClusterView(
         final String effectWithArbiter = !hasLeader(coordinators) ? "stops" :
             unavailableCount > 0 && unavailableCount >= (coordinators.size() - 1) / 2 ? "may stop" : "goes on";
         final List<String> oldNodes = nodes.stream().filter(NodeView::isOldVersion).map(NodeView::name).toList();
+        final Set<String> unreported = rows.keySet().stream().filter(canGetPermit.negate()).collect(Collectors.toSet());
         final List<MarketView> markets = rows.entrySet().stream()
             .map((market) -> MarketView.of(market.getKey(), market.getValue(),
-                canGetPermit.test(market.getKey()) ? effectWithArbiter : "stops", oldNodes))
+                unreported.contains(market.getKey()) ? "stops" : effectWithArbiter, oldNodes))
             .map(new ServiceHealth(nodes)::apply)
             .map((market) -> FollowerHealth.apply(market, rows.get(market.name())))
             .map((market) -> MarketLifecycle.apply(market, rows.get(market.name()).values())).toList();
         final Map<String, List<MarketFollower>> followers = new TreeMap<>();
         markets.forEach((market) -> followers.put(market.name(), FollowerHealth.followersOf(market, rows.get(market.name()))));
 
-        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets), followers);
+        return new ClusterView(time, nodes, coordinators, markets, ClusterBackups.combine(nodes, markets), followers,
+            unreported);
     }
 
     private static boolean hasLeader(final List<Coordinator> coordinators)
@@ -153,7 +158,7 @@ public record ClusterView(
     {
         final List<String> warnings = new ArrayList<>();
         nodes.stream().filter((node) -> !node.machine().isDegraded()).flatMap(NodeView::serviceMessages).forEach(warnings::add);
-        final List<MarketView> unknown = markets.stream().filter(ClusterView::stopsDespiteCoordinators).toList();
+        final List<MarketView> unknown = markets.stream().filter(this::isUnknownToCoordinators).toList();
         if (!unknown.isEmpty() && hasLeader(coordinators))
         {
             warnings.add(namesOf(unknown) + ": cannot fail over until both nodes have reported to the coordinators; if these " +
@@ -163,10 +168,11 @@ public record ClusterView(
         return warnings;
     }
 
-    private static boolean stopsDespiteCoordinators(final MarketView market)
+    private boolean isUnknownToCoordinators(final MarketView market)
     {
-        return ClusterHealth.WELL == market.health() && "stops".equals(market.nextFailureEffect()) &&
-            MayGoAlone.COORDINATORS == market.row().mayGoAlone() && !market.row().isJustCreated();
+        return unreported.contains(market.name()) && ClusterHealth.WELL == market.health() &&
+            "stops".equals(market.nextFailureEffect()) && MayGoAlone.COORDINATORS == market.row().mayGoAlone() &&
+            !market.row().isJustCreated();
     }
 
     private static String namesOf(final List<MarketView> group)
@@ -188,6 +194,7 @@ public record ClusterView(
         line.text("time", time.toString());
         line.text("verdict", health().jsonValue());
         line.texts("reasons", reasons());
+        line.texts("warnings", warnings());
         line.objects("nodes", nodes, (node) -> node(line, node));
         line.objects("coordinators", coordinators, (each) ->
         {

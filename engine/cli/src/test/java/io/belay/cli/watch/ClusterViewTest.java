@@ -163,8 +163,36 @@ class ClusterViewTest
 
         assertEquals("WELL LIVE stops", summary(unknown));
         assertTrue(unknown.warnings().toString().startsWith("[M: cannot fail over until"), unknown.warnings()::toString);
+        assertTrue(unknown.json().contains("\"warnings\":[\"M: cannot fail over until"), unknown::json);
         assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> true).warnings());
         assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, List.of(), List.of("M"), (any) -> false).warnings());
+    }
+
+    @Test
+    void shouldNotWarnThatTheCoordinatorsDoNotKnowANewMarket()
+    {
+        final List<NodeView> nodes = List.of(node("alpha", listed(live(2, Alone.ARBITER), MarketTable.JUST_CREATED), 0),
+            node("beta", row(false, FOLLOWING, 2, Alone.ARBITER, 1), 0));
+
+        assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false).warnings());
+    }
+
+    @Test
+    void shouldNotAdviseARestartWhenAMarketStopsOnlyBecauseOfItsMinimumW()
+    {
+        final ClusterView view =
+            view(withMinimumW(live(2, Alone.ARBITER)), withMinimumW(row(false, FOLLOWING, 2, Alone.ARBITER, 1)), DECIDING);
+
+        assertEquals("WELL LIVE stops", summary(view));
+        assertEquals(List.of(), view.warnings());
+    }
+
+    private static NodeStatus.Market withMinimumW(final NodeStatus.Market row)
+    {
+        final Map<MarketField, Long> values = new EnumMap<>(row.values());
+        values.put(MarketField.MINIMUM_W, 2L);
+
+        return new NodeStatus.Market(row.name(), row.id(), values, NAMES);
     }
 
     @Test
