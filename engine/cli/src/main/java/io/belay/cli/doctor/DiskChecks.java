@@ -15,7 +15,6 @@ import io.belay.driver.Check;
 import io.belay.driver.Machine;
 import io.belay.journal.JournalConfig;
 import io.belay.journal.WriteMode;
-import io.belay.node.config.FilesKeys;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.support.internal.CopyOnWrite;
 
@@ -70,26 +69,10 @@ final class DiskChecks
         return checks;
     }
 
-    /** Checks that a backup directory does not share the journal's file system. Other file systems may still share its disk. */
-    Check backup(final ConfiguredNode node, final Path backupDirectory)
+    /** Returns the mount that contains a path, or that will contain it once it is created. */
+    static Optional<Mount> mountOf(final SystemFiles files, final Path path)
     {
-        final String name = "backup";
-        final String expected = "other storage";
-        final Optional<String> journalDevice = deviceOf(node.config().directory());
-        final Optional<String> backupDevice = deviceOf(backupDirectory);
-        if (journalDevice.isEmpty() || backupDevice.isEmpty())
-        {
-            return Check.unknown(name, expected, "the kernel lists no mount for the journal or for " + backupDirectory);
-        }
-
-        return !journalDevice.equals(backupDevice) ? Check.of(name, "other file system", expected) :
-            Check.of(name, "journal's disk", expected).warning(backupDirectory + " would be lost together with the journal",
-                "mount a shared file system there, or set " + FilesKeys.COLD + " to s3://bucket/prefix");
-    }
-
-    private Optional<String> deviceOf(final Path path)
-    {
-        return Mount.of(files, realPath(Machine.nearestExisting(path.toAbsolutePath()))).map(Mount::device);
+        return Mount.of(files, realPath(Machine.nearestExisting(path.toAbsolutePath())));
     }
 
     private static Path realPath(final Path existing)
@@ -126,7 +109,7 @@ final class DiskChecks
         final Check check = Check.of(FILE_SYSTEM, mount.type(), EXPECTED_FILE_SYSTEM);
         final String moveAdvice = "put belay.dir on ext4 or XFS; in a container, put it on a volume";
         final String point = mount.point().toString();
-        if (mount.type().matches("tmpfs|ramfs|devtmpfs"))
+        if (mount.isInMemory())
         {
             return check.failure(point + " is in memory: acknowledged data is lost on power failure", moveAdvice);
         }

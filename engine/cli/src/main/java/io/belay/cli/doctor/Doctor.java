@@ -25,7 +25,6 @@ import io.belay.node.CoordinatorConfig;
 import io.belay.node.NodeConfig;
 import io.belay.node.Settings;
 import io.belay.node.config.Endpoint;
-import io.belay.node.config.FilesKeys;
 import io.belay.node.internal.ServiceProbe;
 import io.belay.node.runtime.ConfiguredNode;
 import io.belay.node.runtime.NodeDriver;
@@ -120,12 +119,7 @@ public final class Doctor
     {
         final DiskChecks disks = new DiskChecks(files, fsyncChecks);
         localNodes.forEach((node) -> add(node, disks.of(node)));
-        final String backup = settings.text(FilesKeys.COLD, "");
-        if (!backup.isEmpty() && !backup.startsWith("s3:"))
-        {
-            localNodes.forEach((node) -> add(node, List.of(disks.backup(node, settings.path(FilesKeys.COLD)))));
-        }
-
+        localNodes.forEach((node) -> add(node, BackupCheck.of(files, settings, node.config().directory()).stream().toList()));
         if (configuredNodes.isEmpty() && settings.has("belay.dir"))
         {
             checks.addAll(disks.of(KnownKeys.sampleWith("belay.dir=" + settings.path("belay.dir"))));

@@ -33,6 +33,11 @@ record Mount(String device, Path point, String type, List<String> options)
             .reduce((one, later) -> later.point.getNameCount() >= one.point.getNameCount() ? later : one);
     }
 
+    boolean isInMemory()
+    {
+        return type.matches("tmpfs|ramfs|devtmpfs");
+    }
+
     private static Stream<Mount> read(final Matcher line)
     {
         final String point = ESCAPE.matcher(line.group(2))

@@ -98,7 +98,7 @@ class DoctorTest
     void shouldWarnWhenBackupIsOnTheJournalsFileSystem() throws IOException
     {
         final Path shared = Files.createDirectory(directory.resolve("shared")).toRealPath();
-        properties.put("belay.files.cold", shared.resolve("belay").toString());
+        properties.put("belay.files.cold", Files.createDirectory(shared.resolve("belay")).toString());
         assertRow("backup alpha", "journal's disk: warning");
 
         machine.with("/proc/self/mountinfo",
@@ -114,6 +114,41 @@ class DoctorTest
 
         properties.put("belay.files.cold", "s3://bucket/prefix");
         assertEquals(List.of(), backupChecks());
+    }
+
+    @Test
+    void shouldNotAcceptABackupLocationThatCannotWork() throws IOException
+    {
+        for (final String location : List.of("gs://bucket/prefix", "S3://bucket/prefix", "file:///mnt/backup"))
+        {
+            properties.put("belay.files.cold", location);
+            assertRow("backup alpha", "invalid: failure");
+        }
+
+        properties.put("belay.files.cold", directory.resolve("unmounted/belay").toString());
+        assertRow("backup alpha", "missing: warning");
+
+        properties.put("belay.files.cold", Files.createFile(directory.resolve("file")).toString());
+        assertRow("backup alpha", "a file: warning");
+
+        properties.put("belay.files.cold", "relative");
+        assertEquals(Check.Result.UNKNOWN, backupChecks().get(0).result());
+    }
+
+    @Test
+    void shouldWarnWhenBackupIsInMemoryOrOnTheRootFileSystem() throws IOException
+    {
+        final Path backup = Files.createDirectory(directory.resolve("backup")).toRealPath();
+        final Path data = Files.createDirectory(directory.resolve("data")).toRealPath();
+        final String mounts = "32 2 254:0 / / rw - ext4 /dev/vda rw\n33 32 254:16 / " + data + " rw - xfs /dev/vdb rw";
+        properties.put("belay.dir", data.toString());
+        properties.put("belay.files.cold", backup.toString());
+
+        machine.with("/proc/self/mountinfo", mounts);
+        assertRow("backup alpha", "root file system: warning");
+
+        machine.with("/proc/self/mountinfo", mounts + "\n34 32 0:51 / " + backup + " rw - tmpfs tmpfs rw");
+        assertRow("backup alpha", "tmpfs: warning");
     }
 
     private List<Check> backupChecks()
