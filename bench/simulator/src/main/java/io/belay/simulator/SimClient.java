@@ -365,6 +365,7 @@ final class SimClient
             world.trace(() -> "the operator receives: " + ending);
             world.tally().onCommandEnded(ending);
             lastCommandReply = ending;
+            world.onCommandEnded();
         }
         else if (SnapshotPutAnswerDecoder.TEMPLATE_ID == Entry.templateId(received, 0))
         {

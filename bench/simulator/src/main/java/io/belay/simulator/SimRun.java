@@ -248,7 +248,10 @@ final class SimRun
             world.store().heal();
         }
 
+        final long healedNs = world.nowNs();
         world.passChecked(HEAL_NS);
+        // A hand-over from a lost disk must time out first, so the limit counts from the last answer to a command.
+        world.passUntil((int)((world.commandEndedNs() - healedNs) / SimNode.HEARTBEAT_NS), this::areAllLiveWithAllReplicas);
         if (world.mix().storesSnapshots())
         {
             // A failed snapshot transfer is retried after up to ten seconds, and another may follow it.
@@ -277,6 +280,12 @@ final class SimRun
 
             return 1 == owners.size() && OwnerState.LIVE == owners.get(0).state();
         });
+    }
+
+    private boolean areAllLiveWithAllReplicas()
+    {
+        return areAllLive() &&
+            world.markets().stream().allMatch((market) -> market.w() == world.ownersOf(market.marketId()).get(0).w());
     }
 
     private void checkAlive(final MarketDefinition market)

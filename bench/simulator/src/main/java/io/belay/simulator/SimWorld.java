@@ -65,6 +65,7 @@ final class SimWorld implements AutoCloseable
     private boolean isCalm;
     private boolean isLossAccepted;
     private boolean isFencingEnabled;
+    private long commandEndedNs;
     private long traderCount;
 
     SimWorld(final long seed, final Mix mix, final Trace trace)
@@ -513,6 +514,17 @@ final class SimWorld implements AutoCloseable
             round();
             round();
         }
+    }
+
+    void onCommandEnded()
+    {
+        commandEndedNs = nowNs();
+    }
+
+    /** Returns when an operator's command was last answered. */
+    long commandEndedNs()
+    {
+        return commandEndedNs;
     }
 
     /** Advances time, and checks the invariants after each heartbeat interval. */

@@ -179,6 +179,12 @@ class RandomWorldsTest
     }
 
     @Test
+    void shouldRecoverAfterAHandOverFromALostDiskHasTimedOut()
+    {
+        run(31_028_884, Mix.LOST_DISKS);
+    }
+
+    @Test
     void shouldRunDifferentlyWithDifferentSeed()
     {
         assertNotEquals(run(1, Mix.CHANGES).hash(), run(2, Mix.CHANGES).hash());
