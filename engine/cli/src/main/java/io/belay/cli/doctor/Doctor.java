@@ -123,6 +123,7 @@ public final class Doctor
         if (configuredNodes.isEmpty() && settings.has("belay.dir"))
         {
             checks.addAll(disks.of(KnownKeys.sampleWith("belay.dir=" + settings.path("belay.dir"))));
+            BackupCheck.of(files, settings, settings.path("belay.dir")).ifPresent(checks::add);
         }
         else if (configuredNodes.isEmpty())
         {

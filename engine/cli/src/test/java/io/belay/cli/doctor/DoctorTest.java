@@ -136,6 +136,15 @@ class DoctorTest
     }
 
     @Test
+    void shouldCheckTheBackupWithoutANode()
+    {
+        properties.keySet().removeIf((key) -> !"belay.dir".equals(key));
+        properties.put("belay.files.cold", "gs://bucket/prefix");
+
+        assertRow("backup", "invalid: failure");
+    }
+
+    @Test
     void shouldWarnWhenBackupIsInMemoryOrOnTheRootFileSystem() throws IOException
     {
         final Path backup = Files.createDirectory(directory.resolve("backup")).toRealPath();
