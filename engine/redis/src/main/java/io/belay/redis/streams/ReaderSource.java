@@ -15,20 +15,20 @@ public final class ReaderSource
     private static final long SERVER_RETRY_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<BelayReader.Context> contexts;
-    private volatile String servers;
+    private volatile ServerOrder servers;
     private volatile long serverRetryNs = System.nanoTime();
 
     /** @param servers the addresses of {@code belay serve}, or null. */
     public ReaderSource(final Supplier<BelayReader.Context> contexts, final String servers)
     {
         this.contexts = contexts;
-        this.servers = servers;
+        this.servers = null == servers ? null : new ServerOrder(servers);
     }
 
     /** Sets the servers of the readers that are opened from now on. They cannot be removed. */
     public void replaceServers(final String endpoints)
     {
-        servers = Objects.requireNonNull(endpoints, "endpoints");
+        servers = new ServerOrder(Objects.requireNonNull(endpoints, "endpoints"));
     }
 
     BelayReader open(final Consumer<BelayReader.Context> settings)
@@ -47,7 +47,7 @@ public final class ReaderSource
                 throw ex;
             }
 
-            return BelayReader.connect(context.from(servers));
+            return connectToServer(context);
         }
 
         if (!shouldReopen(local))
@@ -59,7 +59,7 @@ public final class ReaderSource
         local.close();
         try
         {
-            final BelayReader remote = BelayReader.connect(context.from(servers));
+            final BelayReader remote = connectToServer(context);
             if (!staysAt(remote, localNode))
             {
                 return remote;
@@ -86,6 +86,17 @@ public final class ReaderSource
         return BelayReader.connect(context.from(null));
     }
 
+    private BelayReader connectToServer(final BelayReader.Context context)
+    {
+        final ServerOrder order = servers;
+        final long startNs = System.nanoTime();
+        final String endpoints = order.get(startNs);
+        final BelayReader reader = BelayReader.connect(context.from(endpoints));
+        order.onConnected(endpoints, startNs, System.nanoTime());
+
+        return reader;
+    }
+
     /** A reader leaves a stale node only at its end, so a live-only probe has to find out whether there is a better one. */
     private boolean staysAt(final BelayReader remote, final String node)
     {
@@ -95,7 +106,7 @@ public final class ReaderSource
         }
 
         final String[] markets = remote.positions().keySet().toArray(new String[0]);
-        try (BelayReader probe = BelayReader.connect(probeOf(markets).from(servers)))
+        try (BelayReader probe = connectToServer(probeOf(markets)))
         {
             return isOnlyAt(probe, node);
         }
