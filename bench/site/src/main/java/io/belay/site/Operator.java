@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Causes the events, waits until the monitoring shows them, and repairs as the manual says. */
 final class Operator
 {
+    private static final Pattern SECRETS = Pattern.compile("(?m)^secrets of .*(\\n(?!secrets of ).+)*");
     private static final long ALERT_TIMEOUT_MS = 90_000;
     private static final int CLOCK_ERROR_S = 30;
     /** Long enough for a stall to count as an outage. */
@@ -313,8 +315,13 @@ final class Operator
 
     private List<String> secretsInStatus() throws IOException, InterruptedException
     {
-        return site.office().tryBelay("cluster", "status").output().lines().filter((line) -> line.startsWith("secrets of "))
-            .toList();
+        return secretsIn(site.office().tryBelay("cluster", "status").output());
+    }
+
+    /** Returns the text of each group of members with the same secrets, which may be wrapped over several lines. */
+    static List<String> secretsIn(final String status)
+    {
+        return SECRETS.matcher(status).results().map((group) -> group.group().replaceAll("\\s+", " ")).toList();
     }
 
     private void moveRange() throws IOException, InterruptedException
