@@ -168,11 +168,12 @@ public record ClusterView(
         return warnings;
     }
 
+    /** The coordinators learn of a new market after its nodes, and forget a closed one while it is being deleted. */
     private boolean isUnknownToCoordinators(final MarketView market)
     {
         return unreported.contains(market.name()) && ClusterHealth.WELL == market.health() &&
             "stops".equals(market.nextFailureEffect()) && MayGoAlone.COORDINATORS == market.row().mayGoAlone() &&
-            !market.row().isJustCreated();
+            !market.row().isJustCreated() && !market.row().isClosed();
     }
 
     private static String namesOf(final List<MarketView> group)

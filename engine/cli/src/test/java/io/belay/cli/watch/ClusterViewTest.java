@@ -169,12 +169,17 @@ class ClusterViewTest
     }
 
     @Test
-    void shouldNotWarnThatTheCoordinatorsDoNotKnowANewMarket()
+    void shouldNotWarnThatTheCoordinatorsDoNotKnowANewOrClosedMarket()
     {
-        final List<NodeView> nodes = List.of(node("alpha", listed(live(2, Alone.ARBITER), MarketTable.JUST_CREATED), 0),
-            node("beta", row(false, FOLLOWING, 2, Alone.ARBITER, 1), 0));
+        for (final int state : List.of(MarketTable.JUST_CREATED, MarketTable.CLOSED))
+        {
+            final List<NodeView> nodes = List.of(node("alpha", listed(live(2, Alone.ARBITER), state), 0),
+                node("beta", row(false, FOLLOWING, 2, Alone.ARBITER, 1), 0));
+            final ClusterView view = ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false);
 
-        assertEquals(List.of(), ClusterView.of(Instant.EPOCH, nodes, DECIDING, List.of("M"), (any) -> false).warnings());
+            assertEquals("stops", view.markets().get(0).nextFailureEffect());
+            assertEquals(List.of(), view.warnings());
+        }
     }
 
     @Test
