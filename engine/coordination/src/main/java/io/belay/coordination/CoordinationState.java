@@ -271,9 +271,19 @@ public final class CoordinationState
      */
     public boolean isReportPending(final int memberId)
     {
-        final RaftPosition raftPosition = appliedByMember.getOrDefault(memberId, RaftPosition.BEGINNING);
+        return !hasReported(memberId, barrierPosition) || !hasReported(memberId, lastChange);
+    }
 
-        return !raftPosition.covers(barrierPosition) || !raftPosition.covers(lastChange);
+    /** Returns the position of the last change or the last read barrier, whichever is later. */
+    public RaftPosition positionToReport()
+    {
+        return barrierPosition.later(lastChange);
+    }
+
+    /** Returns whether a coordinator has reported that it has applied the log up to a position. */
+    public boolean hasReported(final int memberId, final RaftPosition raftPosition)
+    {
+        return appliedByMember.getOrDefault(memberId, RaftPosition.BEGINNING).covers(raftPosition);
     }
 
     /** Returns whether this is the latest read barrier and a majority has applied it, and thus all earlier entries. */

@@ -51,6 +51,7 @@ public final class CoordinatorAdminClient implements AutoCloseable
      * The result of querying all coordinators.
      *
      * @param reached the names of the coordinators that were reachable.
+     * @param behind  the names of the coordinators that lag behind the leader; empty without a leader.
      * @param leader  the leader, or null if no leader returned a current state.
      * @param state   the leader's state; without a leader, the most recent state received, or null if there was none.
      * @param source  the coordinator that sent the state, or null.
@@ -58,6 +59,7 @@ public final class CoordinatorAdminClient implements AutoCloseable
      */
     public record CoordinatorQueryResult(
         Set<String> reached,
+        Set<String> behind,
         GroupMembers.Member leader,
         CoordinationState state,
         GroupMembers.Member source,
@@ -68,7 +70,7 @@ public final class CoordinatorAdminClient implements AutoCloseable
          */
         public boolean isParticipating(final GroupMembers.Member member)
         {
-            return reached.contains(member.name()) && (null == leader || !state.isReportPending(member.id()));
+            return reached.contains(member.name()) && !behind.contains(member.name());
         }
 
         /**
@@ -78,6 +80,7 @@ public final class CoordinatorAdminClient implements AutoCloseable
         public boolean allowsFailover(final GroupMembers members, final Collection<String> markets)
         {
             return null != leader && members.all().stream().allMatch(this::isParticipating) &&
+                members.all().stream().noneMatch((member) -> state.isReportPending(member.id())) &&
                 markets.stream().map(state.permits()::get)
                     .allMatch((permit) -> null != permit && permit.replicaSet().isReportedByBoth() && !permit.isHeld());
         }
@@ -136,6 +139,8 @@ public final class CoordinatorAdminClient implements AutoCloseable
         return new CoordinatorQueryResult(
             pollers.stream().filter(CoordinatorStatusPoller::isReachable).map((poller) -> poller.member().name())
             .collect(toSet()),
+            null == leader ? Set.of() :
+                members.all().stream().filter(leader::isBehind).map(GroupMembers.Member::name).collect(toSet()),
             null == leader ? null : leader.member(),
             null == source ? null : source.state(),
             null == source ? null : source.member(),

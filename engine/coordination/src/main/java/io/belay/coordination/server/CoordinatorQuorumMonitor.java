@@ -95,15 +95,15 @@ public final class CoordinatorQuorumMonitor implements Agent
         if (poller.isCurrent())
         {
             respondedNs = 0 == respondedNs ? nowNs : respondedNs;
-            final int pendingReportMask = pendingReportMask();
-            if (0 == pendingReportMask || nowNs - respondedNs > FOLLOWER_TIMEOUT_NS)
+            final int behindMask = behindMask();
+            if (0 == behindMask || nowNs - respondedNs > FOLLOWER_TIMEOUT_NS)
             {
-                if (0 != (pendingReportMask & ~unreachableMask))
+                if (0 != (behindMask & ~unreachableMask))
                 {
                     schedule.onNewProblem(nowNs);
                 }
 
-                unreachableMask = pendingReportMask;
+                unreachableMask = behindMask;
                 hasManyMarkets = poller.state().permits().size() > MarketCounts.FEW_MAX;
                 closePoller();
             }
@@ -114,12 +114,12 @@ public final class CoordinatorQuorumMonitor implements Agent
         }
     }
 
-    private int pendingReportMask()
+    private int behindMask()
     {
         int bits = 0;
         for (final GroupMembers.Member member : members.all())
         {
-            bits |= poller.state().isReportPending(member.id()) ? 1 << member.id() : 0;
+            bits |= poller.isBehind(member) ? 1 << member.id() : 0;
         }
 
         return bits;

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.CoordinationState;
+import io.belay.coordination.RaftPosition;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.sbe.group.BooleanType;
 import io.belay.transport.AcceptedSecrets;
@@ -48,6 +49,8 @@ final class CoordinatorStatusPoller implements AutoCloseable
     private boolean hasResponse;
     private boolean isCurrent;
     private String leaderName = "";
+    /** How far the log went in the first of the query's current responses. */
+    private RaftPosition firstPosition;
 
     /** The response stream on one port, and the request that names that port. */
     private record ResponseRoute(InboundStream replies, StatusRequest request)
@@ -148,6 +151,7 @@ final class CoordinatorStatusPoller implements AutoCloseable
             {
                 state.restore(route.request.status(), 0, route.request.statusLength());
                 leaderName = name;
+                firstPosition = isCurrent ? firstPosition : state.positionToReport();
                 isCurrent = BooleanType.T == part.current();
                 hasResponse = true;
                 retry.dueAt(System.nanoTime() +
@@ -175,6 +179,15 @@ final class CoordinatorStatusPoller implements AutoCloseable
     boolean isCurrent()
     {
         return isCurrent;
+    }
+
+    /**
+     * Returns whether another coordinator has yet to report what this leader had when it first responded. Later changes do not
+     * count, because all reports are pending for a moment after each. Requires {@link #isCurrent}.
+     */
+    boolean isBehind(final GroupMembers.Member other)
+    {
+        return !other.equals(member) && !state.hasReported(other.id(), firstPosition);
     }
 
     /** Returns the name of the leader according to this coordinator, or an empty string if it knows none. */
