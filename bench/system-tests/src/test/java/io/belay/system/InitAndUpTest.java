@@ -119,10 +119,11 @@ class InitAndUpTest
         assertEquals("", network.host(ALPHA).run("ls /dev/shm | grep -x 'belay\\(\\..*\\)\\?' || true").strip());
 
         assertExits(belay(BETA, "up", file, "--dir", directory.resolve(ALPHA).toString()), 6, "has the data of node alpha");
-        assertNewNodeIsRefused(
-            "-Dbelay.markets=BTC-USD", "node beta is running with other settings for belay.market.*, belay.markets");
+        // The secret is first, because beta's late replies to the other check would also reveal it.
         assertEquals(0, CommandRun.of("init", "a=192.0.2.1", "b=192.0.2.2", "--out", directory + "/other").code());
         assertNewNodeIsRefused("-Dbelay.link.secret.file=" + directory + "/other/secret", "Run 'belay init' only once");
+        assertNewNodeIsRefused(
+            "-Dbelay.markets=BTC-USD", "node beta is running with other settings for belay.market.*, belay.markets");
     }
 
     private void assertReloads(final Child up) throws IOException

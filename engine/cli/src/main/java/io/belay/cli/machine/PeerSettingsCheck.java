@@ -16,12 +16,15 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Compares the settings that all machines must share with those of the other nodes that are running. */
 final class PeerSettingsCheck
 {
     private static final long QUERY_NS = TimeUnit.SECONDS.toNanos(2);
+    /** The extra time that the driver needs to tell a peer with another secret from a stray datagram. */
+    private static final long REJECTION_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeConfig node;
@@ -80,14 +83,18 @@ final class PeerSettingsCheck
                 driver.link().reportTo((change) -> { }, (text) -> rejection.compareAndSet(null, text));
             }
 
-            final Map<String, NodeReport> reports = new TreeMap<>();
-            final long deadlineNs = System.nanoTime() + timeoutNs;
-            do
+            if (refusesDifference)
             {
-                reports.putAll(client.query(Math.min(QUERY_NS, deadlineNs - System.nanoTime())));
-                LockSupport.parkNanos(RETRY_NS); // A query returns immediately if there is no route.
+                client.listenAt(node.self().endpoint()); // A peer with another secret never responds, but keeps sending there.
             }
-            while (reports.size() < endpoints.size() && null == rejection.get() && deadlineNs - System.nanoTime() > 0);
+
+            final Map<String, NodeReport> reports = new TreeMap<>();
+            final BooleanSupplier isDecided = () -> reports.size() == endpoints.size() || null != rejection.get();
+            query(client, timeoutNs, reports, isDecided);
+            if (reports.isEmpty() && !isDecided.getAsBoolean() && client.hasRejectedDatagrams())
+            {
+                query(client, REJECTION_NS, reports, isDecided);
+            }
 
             final String difference = !reports.isEmpty() || null == rejection.get() ? difference(reports) :
                 "cannot communicate with " + String.join(" or ", endpoints.keySet()) + ": " + rejection.get() +
@@ -101,6 +108,18 @@ final class PeerSettingsCheck
 
             return difference;
         }
+    }
+
+    private static void query(
+        final NodeReportClient client, final long limitNs, final Map<String, NodeReport> reports, final BooleanSupplier isDecided)
+    {
+        final long deadlineNs = System.nanoTime() + limitNs;
+        do
+        {
+            reports.putAll(client.query(Math.min(QUERY_NS, deadlineNs - System.nanoTime())));
+            LockSupport.parkNanos(RETRY_NS); // A query returns immediately if there is no route.
+        }
+        while (!isDecided.getAsBoolean() && deadlineNs - System.nanoTime() > 0);
     }
 
     private String difference(final Map<String, NodeReport> reports)

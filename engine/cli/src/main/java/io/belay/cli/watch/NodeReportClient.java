@@ -2,6 +2,8 @@ package io.belay.cli.watch;
 
 import io.aeron.exceptions.AeronException;
 import io.belay.coordination.server.StatusRequest;
+import io.belay.driver.LinkCounters;
+import io.belay.driver.seal.Refusal;
 import io.belay.node.runtime.NodeReport;
 import io.belay.sbe.group.StatePartDecoder;
 import io.belay.support.internal.log.Loggers;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Requests status reports from nodes. Not thread-safe.
@@ -120,6 +123,27 @@ public final class NodeReportClient implements AutoCloseable
         nodeRequests.forEach((name, nodeRequest) -> reports.compute(name, (same, none) -> nodeRequest.report));
 
         return reports;
+    }
+
+    /** Makes the driver receive datagrams at another endpoint of this machine, if that is free. It accepts no stream there. */
+    public void listenAt(final String endpoint)
+    {
+        try
+        {
+            streams.inbound(Channels.udp(endpoint), NodeReport.RESPONSE_STREAM_ID, SourceListener.NONE);
+        }
+        catch (final AeronException ignore)
+        {
+            // The node reports this when it starts.
+        }
+    }
+
+    /** Returns whether the driver has rejected any datagram, for example because of its secret. */
+    public boolean hasRejectedDatagrams()
+    {
+        final LinkCounters counters = new LinkCounters(streams.counters());
+
+        return Stream.of(Refusal.values()).anyMatch((refusal) -> counters.refused(refusal) > 0);
     }
 
     /** Returns whether the last {@link #query} reached the node, but found that it runs a version that cannot send a report. */
