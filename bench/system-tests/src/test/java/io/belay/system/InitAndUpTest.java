@@ -121,9 +121,9 @@ class InitAndUpTest
         assertExits(belay(BETA, "up", file, "--dir", directory.resolve(ALPHA).toString()), 6, "has the data of node alpha");
         // The secret is first, because beta's late replies to the other check would also reveal it.
         assertEquals(0, CommandRun.of("init", "a=192.0.2.1", "b=192.0.2.2", "--out", directory + "/other").code());
-        assertNewNodeIsRefused("-Dbelay.link.secret.file=" + directory + "/other/secret", "Run 'belay init' only once");
+        assertNewNodeIsRefused("-Dbelay.link.secret.file=" + directory + "/other/secret", "10s", "Run 'belay init' only once");
         assertNewNodeIsRefused(
-            "-Dbelay.markets=BTC-USD", "node beta is running with other settings for belay.market.*, belay.markets");
+            "-Dbelay.markets=BTC-USD", "1m", "node beta is running with other settings for belay.market.*, belay.markets");
     }
 
     private void assertReloads(final Child up) throws IOException
@@ -180,10 +180,10 @@ class InitAndUpTest
         return start(BETA, program).awaitLine("100 DURABLE 100 2");
     }
 
-    private void assertNewNodeIsRefused(final String setting, final String message)
+    private void assertNewNodeIsRefused(final String setting, final String timeout, final String message)
     {
         final Path empty = directory.resolve("new disk");
-        assertExits(belay(ALPHA, "up", file, "--dir", empty.toString(), "--peer-timeout", "1m", setting), 2, message);
+        assertExits(belay(ALPHA, "up", file, "--dir", empty.toString(), "--peer-timeout", timeout, setting), 2, message);
 
         assertFalse(Files.exists(empty));
     }

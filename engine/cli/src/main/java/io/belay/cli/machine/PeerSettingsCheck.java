@@ -14,17 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Compares the settings that all machines must share with those of the other nodes that are running. */
 final class PeerSettingsCheck
 {
     private static final long QUERY_NS = TimeUnit.SECONDS.toNanos(2);
-    /** The extra time that the driver needs to tell a peer with another secret from a stray datagram. */
-    private static final long REJECTION_NS = TimeUnit.SECONDS.toNanos(3);
+    /** A rejected peer retries about ten times a second. */
+    private static final long STRAY_DATAGRAMS_MAX = 4;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final NodeConfig node;
@@ -77,28 +75,30 @@ final class PeerSettingsCheck
         try (BelayDriver driver = BelayDriver.launch(CommandDriver.configOf(node.link(), node.aeron()));
             NodeReportClient client = new NodeReportClient(endpoints, driver.aeronDirectoryName()))
         {
-            final AtomicReference<String> rejection = new AtomicReference<>();
-            if (null != driver.link())
-            {
-                driver.link().reportTo((change) -> { }, (text) -> rejection.compareAndSet(null, text));
-            }
-
             if (refusesDifference)
             {
                 client.listenAt(node.self().endpoint()); // A peer with another secret never responds, but keeps sending there.
             }
 
             final Map<String, NodeReport> reports = new TreeMap<>();
-            final BooleanSupplier isDecided = () -> reports.size() == endpoints.size() || null != rejection.get();
-            query(client, timeoutNs, reports, isDecided);
-            if (reports.isEmpty() && !isDecided.getAsBoolean() && client.hasRejectedDatagrams())
+            final long deadlineNs = System.nanoTime() + timeoutNs;
+            do
             {
-                query(client, REJECTION_NS, reports, isDecided);
+                reports.putAll(client.query(Math.min(QUERY_NS, deadlineNs - System.nanoTime())));
+                LockSupport.parkNanos(RETRY_NS); // A query returns immediately if there is no route.
+            }
+            while (reports.size() < endpoints.size() && deadlineNs - System.nanoTime() > 0);
+
+            if (refusesDifference && reports.isEmpty() && !endpoints.isEmpty() &&
+                client.wrongSecretCount() > STRAY_DATAGRAMS_MAX)
+            {
+                throw new ConfigException("cannot communicate with " + String.join(" or ", endpoints.keySet()) + ", and a " +
+                    "machine sends to " + node.self().endpoint() + " with a different secret or belay.link.cluster, or only " +
+                    "one side has a secret. Run 'belay init' only once, and copy both of its files to every machine. If the " +
+                    "sender is a client, add --force");
             }
 
-            final String difference = !reports.isEmpty() || null == rejection.get() ? difference(reports) :
-                "cannot communicate with " + String.join(" or ", endpoints.keySet()) + ": " + rejection.get() +
-                ". Run 'belay init' only once, and copy both of its files to every machine";
+            final String difference = difference(reports);
             endpoints.keySet().removeAll(reports.keySet());
             if (null == difference && !endpoints.isEmpty())
             {
@@ -108,18 +108,6 @@ final class PeerSettingsCheck
 
             return difference;
         }
-    }
-
-    private static void query(
-        final NodeReportClient client, final long limitNs, final Map<String, NodeReport> reports, final BooleanSupplier isDecided)
-    {
-        final long deadlineNs = System.nanoTime() + limitNs;
-        do
-        {
-            reports.putAll(client.query(Math.min(QUERY_NS, deadlineNs - System.nanoTime())));
-            LockSupport.parkNanos(RETRY_NS); // A query returns immediately if there is no route.
-        }
-        while (!isDecided.getAsBoolean() && deadlineNs - System.nanoTime() > 0);
     }
 
     private String difference(final Map<String, NodeReport> reports)

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 
 /**
  * Requests status reports from nodes. Not thread-safe.
@@ -138,12 +137,12 @@ public final class NodeReportClient implements AutoCloseable
         }
     }
 
-    /** Returns whether the driver has rejected any datagram, for example because of its secret. */
-    public boolean hasRejectedDatagrams()
+    /** Returns how many datagrams the driver has rejected because of an unknown or missing secret. */
+    public long wrongSecretCount()
     {
         final LinkCounters counters = new LinkCounters(streams.counters());
 
-        return Stream.of(Refusal.values()).anyMatch((refusal) -> counters.refused(refusal) > 0);
+        return counters.refused(Refusal.FOREIGN) + counters.refused(Refusal.PLAIN);
     }
 
     /** Returns whether the last {@link #query} reached the node, but found that it runs a version that cannot send a report. */
