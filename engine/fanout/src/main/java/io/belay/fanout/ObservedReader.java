@@ -51,6 +51,8 @@ public record ObservedReader(
 {
     /** A reader counts as actively polled if its status is younger than this. */
     private static final long FRESH_NS = 2_000_000_000L;
+    /** How long a killed anonymous reader is listed. Its file remains until another reader starts, which may be never. */
+    private static final long ANONYMOUS_LISTED_NS = TimeUnit.MINUTES.toNanos(1);
     /** How often a file is read if a concurrent write leaves a checksum invalid. */
     static final int READ_ATTEMPTS_MAX = 3;
     private static final String UNREADABLE = "its position is unknown: ";
@@ -78,12 +80,16 @@ public record ObservedReader(
      * Lists the readers of a machine.
      *
      * @param driverDirectory the directory of the media driver that their nodes use.
-     * @return the running readers, and the named readers that have exited.
+     * @return the running readers, the named readers that have exited, and the anonymous ones that have just been killed.
      * @throws IOException if the directory cannot be read.
      */
     public static List<ObservedReader> in(final Path driverDirectory) throws IOException
     {
-        return observeAll(files(driverDirectory));
+        final List<ObservedReader> readers = observeAll(files(driverDirectory));
+        readers.removeIf((reader) ->
+            reader.name.isEmpty() && !reader.isAlive && !reader.isUnreadable() && reader.silentNs > ANONYMOUS_LISTED_NS);
+
+        return readers;
     }
 
     /**

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.wire.MarketId;
@@ -161,9 +162,22 @@ class ReaderStatusWriterTest
     }
 
     @Test
+    void shouldNotListAnAnonymousReaderThatWasKilledMinutesAgo() throws IOException
+    {
+        try (ReaderStatusWriter stalled = take("", 3))
+        {
+            stalled.heartbeat(System.nanoTime() - TimeUnit.MINUTES.toNanos(2), true, 0);
+            Files.copy(ObservedReader.files(directory).get(0), directory.resolve("belay-reader-~dead.row"));
+
+            assertEquals(List.of(true), ObservedReader.in(directory).stream().map(ObservedReader::isAlive).toList());
+        }
+    }
+
+    @Test
     void shouldRemoveStatusOfDeadAnonymousReader() throws IOException
     {
         final ReaderStatusWriter nameless = take("", 3);
+        nameless.heartbeat(System.nanoTime(), true, 0);
         final Path left = directory.resolve("belay-reader-~dead.row");
         Files.copy(ObservedReader.files(directory).get(0), left);
         assertEquals(2, ObservedReader.in(directory).size());
