@@ -22,7 +22,7 @@ class CoordinatorTableTest
     {
         final StringWriter out = new StringWriter();
         CoordinatorTable.print(
-            MEMBERS, new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c2"), Set.of(), null, null, null, null), width,
+            MEMBERS, new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c2"), null, null, null, null), width,
             new PrintWriter(out));
 
         return out.toString().lines().limit(3).toList();

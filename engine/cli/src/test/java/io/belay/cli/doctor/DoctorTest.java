@@ -273,17 +273,17 @@ class DoctorTest
         properties.put("belay.coordination.members", members);
         assertRow("coordinators", "-: unknown");
 
-        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1"), Set.of(), null, null, null, null);
+        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1"), null, null, null, null);
         assertRow("coordinators", "1 of 3, no leader: warning");
 
         machine.queryNodes.put("alpha", true);
         assertRow("coordinators", "1 of 3, no leader: failure");
 
-        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2"), Set.of(), leader,
+        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2"), leader,
             new CoordinationState(3), leader, null);
         assertEquals("unreachable or behind: c3@three:9100", assertRow("coordinators", "2 of 3: warning").reason());
 
-        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2", "c3"), Set.of(), leader,
+        machine.queryResult = new CoordinatorAdminClient.CoordinatorQueryResult(Set.of("c1", "c2", "c3"), leader,
             new CoordinationState(3), leader, null);
         assertRow("coordinators", "3 of 3: ok");
     }

@@ -51,7 +51,7 @@ public final class CoordinatorAdminClient implements AutoCloseable
      * The result of querying all coordinators.
      *
      * @param reached the names of the coordinators that were reachable.
-     * @param behind  the names of the coordinators that lag behind the leader; empty without a leader.
+     * @param behind  the names of the coordinators that lag behind the leader, or null if they were not determined.
      * @param leader  the leader, or null if no leader returned a current state.
      * @param state   the leader's state; without a leader, the most recent state received, or null if there was none.
      * @param source  the coordinator that sent the state, or null.
@@ -66,11 +66,25 @@ public final class CoordinatorAdminClient implements AutoCloseable
         String missing)
     {
         /**
+         * Creates a result without the list of coordinators that lag, so that only the leader's state decides which ones do.
+         */
+        public CoordinatorQueryResult(
+            final Set<String> reached,
+            final GroupMembers.Member leader,
+            final CoordinationState state,
+            final GroupMembers.Member source,
+            final String missing)
+        {
+            this(reached, null, leader, state, source, missing);
+        }
+
+        /**
          * Returns whether a coordinator was reachable and, if there is a leader, has caught up with the leader's log.
          */
         public boolean isParticipating(final GroupMembers.Member member)
         {
-            return reached.contains(member.name()) && !behind.contains(member.name());
+            return reached.contains(member.name()) && (null == leader ||
+                !(null == behind ? state.isReportPending(member.id()) : behind.contains(member.name())));
         }
 
         /**
