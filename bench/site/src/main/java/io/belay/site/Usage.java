@@ -50,8 +50,8 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
         for (final Machine machine : site.machines())
         {
             machine.pids().forEach((name, pid) -> usage.addProcess(machine.host().name() + " " + name, pid));
-            usage.addFileSystem(Resource.DISK, machine, machine.dataDirectory(), openSegmentBytes(machine));
-            usage.addFileSystem(Resource.SHARED_MEMORY, machine, Host.SHARED_MEMORY, 0);
+            usage.addDisk(machine);
+            usage.addSharedMemory(machine);
         }
 
         // The remote clients run in this process, whose memory grows with the record of their writes.
@@ -104,12 +104,24 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
             .mapToLong((length) -> Math.min(length, SEGMENT_BYTES_MAX)).sum();
     }
 
-    private void addFileSystem(final Resource resource, final Machine machine, final Path directory, final long ignoredBytes)
+    private void addDisk(final Machine machine)
     {
-        final File file = machine.host().resolve(directory).toFile();
-        if (file.exists())
+        final File directory = machine.host().resolve(machine.dataDirectory()).toFile();
+        if (directory.exists())
         {
-            add(resource, machine.host().name(), (file.getTotalSpace() - file.getFreeSpace() - ignoredBytes) >> MIB_SHIFT);
+            final long usedBytes = directory.getTotalSpace() - directory.getFreeSpace();
+            add(Resource.DISK, machine.host().name(), (usedBytes - openSegmentBytes(machine)) >> MIB_SHIFT);
+        }
+    }
+
+    private void addSharedMemory(final Machine machine)
+    {
+        final File directory = machine.host().resolve(Host.SHARED_MEMORY).toFile();
+        if (directory.exists())
+        {
+            final long deletedBytes = SharedMemorySize.deletedBytes(Host.SHARED_MEMORY, machine.pids().values());
+            add(Resource.SHARED_MEMORY, machine.host().name(),
+                (SharedMemorySize.fileBytes(directory) + deletedBytes) >> MIB_SHIFT);
         }
     }
 
