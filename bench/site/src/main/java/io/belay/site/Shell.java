@@ -17,9 +17,14 @@ import java.util.stream.Stream;
 /** Runs programs on one host, with its own home directory, and without the environment of the user who runs the test. */
 final class Shell
 {
+    /**
+     * Each JVM starts with a small old generation, and keeps its young one. The default of 256 MiB would fill with garbage for
+     * longer than the test runs, which looks like a leak. This way, a heap grows only if its live objects do.
+     */
+    private static final String SMALL_HEAP = "-Xms0 -XX:InitialRAMPercentage=0 -XX:OldSize=16m ";
     /** On few cores, the C2 compilers of some 30 processes that keep restarting would leave no time for the site. */
     static final String JAVA_OPTIONS =
-        ((CpuSharing.HAS_FEW_CORES ? System.getProperty(SiteCommand.COMPILER_FLAGS_PROPERTY, "") + " " : "") +
+        (SMALL_HEAP + (CpuSharing.HAS_FEW_CORES ? System.getProperty(SiteCommand.COMPILER_FLAGS_PROPERTY, "") + " " : "") +
         System.getenv().getOrDefault("JAVA_OPTS", "")).strip();
 
     private static final long COMMAND_TIMEOUT_MS = 600_000;

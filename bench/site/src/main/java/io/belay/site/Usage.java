@@ -75,8 +75,8 @@ record Usage(double time, boolean isHealthy, Map<Resource, Map<String, Long>> va
     }
 
     /**
-     * The frames that the Redis gateway evicts from its cache are only collected when its initial heap is full, which takes
-     * longer than the test's quiet period. That heap therefore counts as used from the start. It is mapped just below 4 GiB.
+     * The frames that the Redis gateway evicts from its cache are only collected when its heap is full, which can take
+     * longer than the test's quiet period. The free part of that heap therefore counts as used. It is mapped just below 4 GiB.
      */
     private static long untouchedHeapKibibytes(final Path mappings)
     {
