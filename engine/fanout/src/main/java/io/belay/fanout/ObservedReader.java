@@ -85,11 +85,19 @@ public record ObservedReader(
      */
     public static List<ObservedReader> in(final Path driverDirectory) throws IOException
     {
-        final List<ObservedReader> readers = observeAll(files(driverDirectory));
-        readers.removeIf((reader) ->
-            reader.name.isEmpty() && !reader.isAlive && !reader.isUnreadable() && reader.silentNs > ANONYMOUS_LISTED_NS);
+        final List<ObservedReader> readers = new ArrayList<>();
+        for (final Path file : files(driverDirectory))
+        {
+            observeAll(List.of(file)).stream().filter((reader) -> reader.isListed(file)).forEach(readers::add);
+        }
 
         return readers;
+    }
+
+    /** A reader whose lock cannot be checked may be stalled rather than killed, so it stays in the list. */
+    private boolean isListed(final Path file)
+    {
+        return !name.isEmpty() || isAlive || isUnreadable() || silentNs <= ANONYMOUS_LISTED_NS || isAlive(file, true);
     }
 
     /**
@@ -239,7 +247,7 @@ public record ObservedReader(
                 "). Upgrade the reader's Belay library, or give the file the group of its directory and mode 660";
 
             return new ObservedReader(ReaderStatusFile.readerOf(file.getFileName().toString()), 0, 0,
-                isAlive(file, Long.MAX_VALUE),
+                isAlive(file, false),
                 Long.MAX_VALUE, 0, 0, 0, error, new ArrayList<>());
         }
     }
@@ -315,7 +323,7 @@ public record ObservedReader(
             ReaderStatusFile.text(buffer, ReaderStatusFile.NAME_OFFSET, ReaderStatusFile.ERROR_OFFSET),
             buffer.getLong(ReaderStatusFile.PID_OFFSET, LITTLE_ENDIAN),
             buffer.getLong(ReaderStatusFile.NODE_OFFSET, LITTLE_ENDIAN),
-            isAlive(file, silentNs),
+            isAlive(file, silentNs < FRESH_NS),
             silentNs,
             behindNs(buffer, nowNs),
             silentNs < FRESH_NS ? Math.max(0, buffer.getLong(ReaderStatusFile.RATE_OFFSET, LITTLE_ENDIAN)) : 0,
@@ -324,7 +332,7 @@ public record ObservedReader(
             markets(buffer));
     }
 
-    private static boolean isAlive(final Path file, final long silentNs)
+    private static boolean isAlive(final Path file, final boolean ifUnknown)
     {
         try
         {
@@ -332,7 +340,7 @@ public record ObservedReader(
         }
         catch (final IOException ex)
         {
-            return silentNs < FRESH_NS; // This user may not have access to another user's lock file.
+            return ifUnknown; // This user may not have access to another user's lock file.
         }
     }
 

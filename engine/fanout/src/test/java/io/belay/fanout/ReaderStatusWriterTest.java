@@ -174,6 +174,20 @@ class ReaderStatusWriterTest
     }
 
     @Test
+    void shouldKeepListingASilentAnonymousReaderWhoseLockCannotBeChecked() throws IOException
+    {
+        try (ReaderStatusWriter stalled = take("", 3))
+        {
+            stalled.heartbeat(System.nanoTime() - TimeUnit.MINUTES.toNanos(2), true, 0);
+            Files.copy(ObservedReader.files(directory).get(0), directory.resolve("belay-reader-~other.row"));
+            final Path lock = directory.resolve(ReaderStatusFile.lockOf("belay-reader-~other.row"));
+            Files.createSymbolicLink(lock, lock); // Root could open a file without permissions.
+
+            assertEquals(2, ObservedReader.in(directory).size());
+        }
+    }
+
+    @Test
     void shouldRemoveStatusOfDeadAnonymousReader() throws IOException
     {
         final ReaderStatusWriter nameless = take("", 3);
