@@ -1,7 +1,6 @@
 package io.belay.coordination.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -60,9 +59,7 @@ class CoordinatorStatusTest
                 }
 
                 // The monitor allows only a second, which the other follower may exceed on a busy machine.
-                final int mask = unreachableMask(group);
-                assertNotEquals(0, mask & 1 << stopped.id());
-                assertNotEquals(0b111, mask);
+                Await.until("the monitor blames only the stopped coordinator", () -> 1 << stopped.id() == unreachableMask(group));
             }
             finally
             {
