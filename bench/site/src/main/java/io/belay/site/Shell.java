@@ -18,10 +18,12 @@ import java.util.stream.Stream;
 final class Shell
 {
     /**
-     * Each JVM starts with a small old generation, and keeps its young one. The default of 256 MiB would fill with garbage for
-     * longer than the test runs, which looks like a leak. This way, a heap grows only if its live objects do.
+     * Belay starts with a small old generation, and keeps its young one. The default of 256 MiB would fill with garbage for
+     * longer than the test runs, which looks like a leak. This way, a heap grows only if its live objects do. Java 23 deprecates
+     * OldSize, and starts with 6 MiB without it.
      */
-    private static final String SMALL_HEAP = "-Xms0 -XX:InitialRAMPercentage=0 -XX:OldSize=16m ";
+    private static final String SMALL_HEAP =
+        "-Xms0 -XX:InitialRAMPercentage=0 " + (Runtime.version().feature() < 23 ? "-XX:OldSize=16m " : "");
     /** On few cores, the C2 compilers of some 30 processes that keep restarting would leave no time for the site. */
     static final String JAVA_OPTIONS =
         (SMALL_HEAP + (CpuSharing.HAS_FEW_CORES ? System.getProperty(SiteCommand.COMPILER_FLAGS_PROPERTY, "") + " " : "") +
