@@ -119,11 +119,12 @@ class InitAndUpTest
         assertEquals("", network.host(ALPHA).run("ls /dev/shm | grep -x 'belay\\(\\..*\\)\\?' || true").strip());
 
         assertExits(belay(BETA, "up", file, "--dir", directory.resolve(ALPHA).toString()), 6, "has the data of node alpha");
-        // The secret is first, because beta's late replies to the other check would also reveal it.
+        // The secrets are first, because beta's late replies to the other check would also reveal them.
         assertEquals(0, CommandRun.of("init", "a=192.0.2.1", "b=192.0.2.2", "--out", directory + "/other").code());
-        assertNewNodeIsRefused("-Dbelay.link.secret.file=" + directory + "/other/secret", "10s", "Run 'belay init' only once");
+        assertNewNodeIsRefused("Run 'belay init' only once", "10s", "-Dbelay.link.secret.file=" + directory + "/other/secret");
+        assertNewNodeIsRefused("only one side has a secret", "10s", "-Dbelay.link.secret.file=", "-Dbelay.link=network");
         assertNewNodeIsRefused(
-            "-Dbelay.markets=BTC-USD", "1m", "node beta is running with other settings for belay.market.*, belay.markets");
+            "node beta is running with other settings for belay.market.*, belay.markets", "1m", "-Dbelay.markets=BTC-USD");
     }
 
     private void assertReloads(final Child up) throws IOException
@@ -180,10 +181,11 @@ class InitAndUpTest
         return start(BETA, program).awaitLine("100 DURABLE 100 2");
     }
 
-    private void assertNewNodeIsRefused(final String setting, final String timeout, final String message)
+    private void assertNewNodeIsRefused(final String message, final String timeout, final String... settings)
     {
         final Path empty = directory.resolve("new disk");
-        assertExits(belay(ALPHA, "up", file, "--dir", empty.toString(), "--peer-timeout", timeout, setting), 2, message);
+        final Stream<String> command = Stream.of("up", file, "--dir", empty.toString(), "--peer-timeout", timeout);
+        assertExits(belay(ALPHA, Stream.concat(command, Stream.of(settings)).toArray(String[]::new)), 2, message);
 
         assertFalse(Files.exists(empty));
     }
