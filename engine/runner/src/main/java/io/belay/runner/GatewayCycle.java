@@ -21,7 +21,6 @@ import io.belay.sbe.runner.RunnerSessionOpenEncoder;
 import io.belay.sbe.runner.RunnerSessionStatusDecoder;
 import io.belay.sbe.runner.RunnerStatusDecoder;
 import io.belay.sbe.runner.SessionCode;
-import io.belay.transport.HostAddress;
 import io.belay.transport.MessageHandler;
 import io.belay.transport.RetryTimer;
 import io.belay.transport.ServerConnection;
@@ -33,9 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * The duty cycle of a gateway: it finds the primary, opens a session through the log, appends commands, and receives their
@@ -75,7 +72,7 @@ final class GatewayCycle
     private final ExpandableArrayBuffer envelope = new ExpandableArrayBuffer();
     private final UnsafeBuffer nested = new UnsafeBuffer(new byte[0]);
     /** The nodes' addresses for remote appends, as the replicas have reported them. A connecting client reads them too. */
-    private final Map<String, String> addresses = new ConcurrentSkipListMap<>();
+    private final ReportedNodes reportedNodes = new ReportedNodes();
     /** The newest status of a primary. */
     private long epoch;
     private long term;
@@ -258,7 +255,7 @@ final class GatewayCycle
 
     Map<String, String> nodeAddresses()
     {
-        return addresses;
+        return reportedNodes.addresses();
     }
 
     CommandWindow commands()
@@ -472,9 +469,7 @@ final class GatewayCycle
         {
             final String node = message.node();
             primaryNode = isPrimary && isNewTerm ? node : primaryNode;
-            Stream.of(message.addresses().split(",", -1)).map((entry) -> entry.split("=", 2))
-                .filter((parts) -> 2 == parts.length && HostAddress.isEndpoint(parts[1]))
-                .forEach((parts) -> addresses.put(parts[0], parts[1]));
+            reportedNodes.onList(message.addresses(), isPrimary && isNewTerm);
         }
     }
 
@@ -563,7 +558,7 @@ final class GatewayCycle
         {
             return "the primary is at node '" + primaryNode + "', but " +
                 (log.lastError().isEmpty() ? "the market accepts no appends; check 'belay status'" : log.lastError()) +
-                (addresses.isEmpty() && !config.replicas.isEmpty() ?
+                (nodeAddresses().isEmpty() && !config.replicas.isEmpty() ?
                     ". No node has an address for remote clients: set belay.node.NAME.clients for both nodes" : "");
         }
 
