@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
+import io.aeron.Aeron;
 import io.belay.client.BelayClient;
 import io.belay.client.BelayException;
 import io.belay.client.Change;
@@ -31,6 +32,7 @@ import io.belay.fixture.Cluster;
 import io.belay.node.cli.ExitCodes;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,6 +160,35 @@ class RemoteAccessTest
             appendDurably(client.market(MOVED), 10);
             assertEquals(1, errors.stream().filter((error) -> error.toString().contains("invalid address 'no address'")).count());
         }
+    }
+
+    /** One former node's address now belongs to another node, and nothing listens at the other's. */
+    @Test
+    void shouldStopConnectingToNodesThatAreNoLongerReported()
+    {
+        final String alpha = cluster.get("belay.node.alpha.clients");
+        final Map<String, String> reported =
+            new HashMap<>(Map.of(ALPHA, alpha, "replaced", alpha, "removed", "127.0.0.1:" + UdpPorts.free()));
+        try (BelayDriver lonely = BelayDriver.launch(DriverConfig.embedded());
+            Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(lonely.aeronDirectoryName()));
+            BelayClient client = BelayClient.connect(
+                context(lonely.aeronDirectoryName()).remote(true).reportedNodes(() -> reported)))
+        {
+            Await.until("all three are tried", () -> 3 == countConnectionsAfterSearch(client, aeron), () -> "");
+            reported.keySet().retainAll(List.of(ALPHA));
+
+            Await.until("only alpha is tried", () -> 1 == countConnectionsAfterSearch(client, aeron), () -> "");
+            appendDurably(client.market(BTC), 10);
+        }
+    }
+
+    private static int countConnectionsAfterSearch(final BelayClient client, final Aeron aeron)
+    {
+        assertThrows(BelayException.class, () -> client.market("MISSING"));
+        final MutableInteger count = new MutableInteger();
+        aeron.countersReader().forEach((id, label) -> count.addAndGet(label.matches("pub-lmt.*aeron:udp.*") ? 1 : 0));
+
+        return count.get();
     }
 
     /** Operator commands are refused from remote clients. */

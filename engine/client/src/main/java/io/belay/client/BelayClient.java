@@ -837,7 +837,8 @@ public final class BelayClient implements AutoCloseable
          *
          * @param endpoints returns the current {@code host:port} of each node by name. They replace those of
          *                  {@link #remoteNode}. An entry of another form is skipped, and reported once to the
-         *                  {@link #errorHandler}. By default there are none.
+         *                  {@link #errorHandler}. The client forgets an unreachable node that it knows only from earlier
+         *                  results, unless the result is empty. By default there are none.
          * @return this context.
          */
         public Context reportedNodes(final Supplier<Map<String, String>> endpoints)

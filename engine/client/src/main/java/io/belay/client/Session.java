@@ -46,6 +46,7 @@ final class Session implements ResponseAdapter.Listener
     private final PendingResponse pendingResponse;
     private final SessionEnd end = new SessionEnd();
     private final NanoClock clock;
+    private final long createdNs;
     private final SnapshotCalls snapshots;
     private final Long2LongCounterMap refusals = new Long2LongCounterMap(0);
     private boolean isInOrder;
@@ -106,6 +107,7 @@ final class Session implements ResponseAdapter.Listener
         this.source = source;
         this.listener = listener;
         this.clock = clock;
+        createdNs = clock.nanoTime();
         adapter = new ResponseAdapter(this, clock);
         responseHandler = connection.isRemote() ? this::onRemoteMessage : adapter;
         // The time keeps the ids apart from those of an earlier session at the same UDP port, whose grant may still arrive.
@@ -151,6 +153,12 @@ final class Session implements ResponseAdapter.Listener
     {
         return isRemote() && 0 != openingId && null == pendingResponse.code() &&
             clock.nanoTime() - openingNs >= REMOTE_OPEN_TIMEOUT_NS;
+    }
+
+    /** Returns whether a remote node has not granted the session in time, whether or not the request could be sent. */
+    boolean isUnreachable()
+    {
+        return isRemote() && !isGranted() && clock.nanoTime() - createdNs >= REMOTE_OPEN_TIMEOUT_NS;
     }
 
     /** Returns whether a node with another name responds at this node's address. */

@@ -255,6 +255,11 @@ final class Sessions implements AutoCloseable
         present.stream().filter(isWanted).forEach(this::connect);
         for (final Session session : sessions)
         {
+            if (session.isUnreachable())
+            {
+                nodes.onUnreachable(session.connection().node());
+            }
+
             // A node that died before responding has no response stream whose end could be detected.
             if (!session.isGranted() && !present.contains(session.connection().node()))
             {

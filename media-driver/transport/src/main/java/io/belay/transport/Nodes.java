@@ -23,6 +23,13 @@ public interface Nodes extends AutoCloseable
     NodeConnection open(NodeCounter node, SourceListener listener);
 
     /**
+     * Notes that a remote node has not granted a session for some seconds. It may then be left out of {@link #available}.
+     */
+    default void onUnreachable(final NodeCounter node)
+    {
+    }
+
+    /**
      * Returns a limit in bytes on claimed messages that holds for every node, including those that are not connected yet.
      */
     default int claimLengthMax()

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -14,7 +15,8 @@ import org.agrona.LangUtil;
 
 /**
  * The nodes on this machine, plus the remote nodes that are either configured or advertised by local nodes. An advertised remote
- * node is remembered even after the local nodes have died.
+ * node is remembered even after the local nodes have died. A node that only a service has reported is forgotten once it is
+ * unreachable and no longer reported.
  */
 public final class ReachableNodes implements Nodes
 {
@@ -24,6 +26,7 @@ public final class ReachableNodes implements Nodes
     private final Map<String, RemoteEntry> remoteEntries = new TreeMap<>();
     private final Supplier<Map<String, String>> reported;
     private final Map<String, String> lastReported = new TreeMap<>();
+    private final Set<String> configuredNames;
     private final ErrorHandler errorHandler;
     private long entryCount;
 
@@ -60,6 +63,7 @@ public final class ReachableNodes implements Nodes
         this.local = local;
         this.reported = reported;
         this.errorHandler = errorHandler;
+        configuredNames = Set.copyOf(configured.keySet());
         configured.forEach((name, endpoint) -> put(name, endpoint, true));
         addAdvertisedNodes();
     }
@@ -155,6 +159,19 @@ public final class ReachableNodes implements Nodes
         {
             throw new TransportException("node '" + entry.node.nodeName() + "' cannot be reached at " + entry.endpoint + ": " +
                 ex.getMessage(), ex);
+        }
+    }
+
+    /** A reachable node is kept, because the service's list may be outdated. An empty list means that it is not known. */
+    @Override
+    public void onUnreachable(final NodeCounter node)
+    {
+        final String name = node.nodeName();
+        final Map<String, String> current = reported.get();
+        if (!current.isEmpty() && !current.containsKey(name) && !configuredNames.contains(name) &&
+            null != lastReported.remove(name))
+        {
+            remoteEntries.remove(name);
         }
     }
 
