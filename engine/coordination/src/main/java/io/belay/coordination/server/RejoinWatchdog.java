@@ -15,6 +15,11 @@ final class RejoinWatchdog implements Agent
 {
     /** The initial timeout. Joining takes a second or two, and longer on an overloaded machine, so each restart doubles it. */
     static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    /**
+     * The extra time for a coordinator that had joined. Its session with a leader that has died stays open for up to 8 s, and
+     * does not prove that there is a leader to join.
+     */
+    static final long DEAD_SESSION_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long TIMEOUT_NS_MAX = TimeUnit.MINUTES.toNanos(2);
 
     private final Runnable onTimeout;
@@ -59,7 +64,7 @@ final class RejoinWatchdog implements Agent
         if (hasJoined.getAsBoolean())
         {
             timeoutNs = TIMEOUT_NS;
-            waitingSinceNs = nowNs;
+            waitingSinceNs = nowNs + DEAD_SESSION_NS;
         }
         else if (!isJoinDue.getAsBoolean())
         {

@@ -2,6 +2,8 @@ package io.belay.coordination.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.concurrent.TimeUnit;
+
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,20 @@ class RejoinWatchdogTest
         assertEquals(0, count);
     }
 
+    /** The session ends after Aeron's connection timeout of 5 s, its timer interval of 1 s, and 2 s more. */
+    @Test
+    void shouldNotTriggerWhileTheSessionWithADeadLeaderIsStillOpen() throws Exception
+    {
+        hasLeader = true;
+        isParticipating = true;
+        agent.doWork();
+        isParticipating = false;
+        pass(TimeUnit.SECONDS.toNanos(8));
+        hasLeader = false;
+        pass(10 * TIMEOUT_NS);
+        assertEquals(0, count);
+    }
+
     @Test
     void shouldBackOffUntilRejoinSucceeds() throws Exception
     {
@@ -40,7 +56,7 @@ class RejoinWatchdogTest
         isParticipating = true;
         pass(TIMEOUT_NS);
         isParticipating = false;
-        pass(TIMEOUT_NS + 1);
+        pass(RejoinWatchdog.DEAD_SESSION_NS + TIMEOUT_NS + 1);
         assertEquals(3, count);
     }
 
