@@ -164,7 +164,7 @@ final class AeronEnvironment implements ClientEnvironment
             .outcomeTimeoutNs(context.timeoutNs).node(replicas.lastStatus().node()).errorHandler(context.errorHandler);
 
         return !context.isRemote ? client : client.remote(!NodeAddresses.appendEndpoints(replicas.nodes()).isEmpty())
-            .reportedNodes(() -> NodeAddresses.appendEndpoints(replicas.nodes()));
+            .reportedNodes(() -> logs.appendEndpoints(replicas));
     }
 
     @Override

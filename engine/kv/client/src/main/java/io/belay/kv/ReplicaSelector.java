@@ -17,6 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -37,6 +38,8 @@ final class ReplicaSelector implements AutoCloseable
 
     /** How long a timestamp received from a replica may be used as the start of a command. Compaction lags further behind. */
     private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long a replica that is no longer reported must be silent before it is forgotten. The report may be outdated. */
+    private static final long FORGET_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int MESSAGES_MAX = 256;
 
     final long session;
@@ -44,7 +47,7 @@ final class ReplicaSelector implements AutoCloseable
     private final String pinned;
     private final Dialer dialer;
     private final List<StoreReplicaConnection> connections = new ArrayList<>();
-    private final Set<String> addresses;
+    private final Set<String> configuredAddresses;
     private final MessageHandler onMessage = this::onMessage;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final KvAnswerDecoder answer = new KvAnswerDecoder();
@@ -106,7 +109,7 @@ final class ReplicaSelector implements AutoCloseable
     {
         this.subject = subject;
         this.pinned = pinned;
-        this.addresses = new TreeSet<>(addresses);
+        configuredAddresses = Set.copyOf(addresses);
         this.dialer = dialer;
         this.session = session;
     }
@@ -267,12 +270,36 @@ final class ReplicaSelector implements AutoCloseable
         local.forEach((node) -> dial(node, true));
         if (dialer.isRemote())
         {
+            final Set<String> addresses = new TreeSet<>(configuredAddresses);
             nodes.stream().filter((node) -> !node.store().isEmpty() && !local.contains(node.node()))
                 .forEach((node) -> addresses.add(node.store()));
+            forgetReplacedReplicas(timeNs);
             addresses.forEach((address) -> dial(address, false));
         }
 
         connections.forEach((connection) -> connection.requestStatus(timeNs));
+    }
+
+    /** Closes the connections to silent remote replicas that are neither configured nor reported. */
+    private void forgetReplacedReplicas(final long timeNs)
+    {
+        for (final Iterator<StoreReplicaConnection> all = connections.iterator(); all.hasNext(); )
+        {
+            final StoreReplicaConnection connection = all.next();
+            if (!connection.isLocal() && connection != selected && connection.isStatusPending() &&
+                !connection.isStatusExpected(timeNs, FORGET_AFTER_NS) && !isListed(connection.nodeOrAddress))
+            {
+                all.remove();
+                connection.close();
+            }
+        }
+    }
+
+    /** An empty report means that the nodes are not known. */
+    private boolean isListed(final String address)
+    {
+        return configuredAddresses.contains(address) || nodes.isEmpty() ||
+            nodes.stream().anyMatch((node) -> address.equals(node.store()));
     }
 
     /** Restarts the timeouts of the probes that were made at one time. */

@@ -13,6 +13,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -38,7 +40,8 @@ final class SharedShardLogs implements AutoCloseable
     private static final int POSITION_COUNT = 1024;
 
     private final Function<ReplicaSelector, BelayClient.Context> contexts;
-    private final List<Log> logs = new ArrayList<>();
+    /** A client that connects on another thread reads them too. */
+    private final List<Log> logs = new CopyOnWriteArrayList<>();
     private final List<SharedClient> clients = new ArrayList<>();
     private int lengthMax;
 
@@ -54,6 +57,19 @@ final class SharedShardLogs implements AutoCloseable
         logs.add(log);
 
         return log;
+    }
+
+    /**
+     * Returns the endpoints of the nodes that any shard reports. A client serves all shards, and the list of one may be outdated.
+     *
+     * @param preferred the shard whose list counts if a node is reported with several addresses.
+     */
+    Map<String, String> appendEndpoints(final ReplicaSelector preferred)
+    {
+        final Map<String, String> endpoints = NodeAddresses.appendEndpoints(preferred.nodes());
+        logs.forEach((log) -> NodeAddresses.appendEndpoints(log.replicas.nodes()).forEach(endpoints::putIfAbsent));
+
+        return endpoints;
     }
 
     private final class SharedClient

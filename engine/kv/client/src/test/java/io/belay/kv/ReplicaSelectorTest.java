@@ -37,6 +37,7 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
 {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final String ADDRESS = "127.0.0.1:40200";
+    private static final String OTHER_ADDRESS = "127.0.0.1:40201";
 
     private final MemoryStreams streams = new MemoryStreams();
     private final Map<String, FakeReplica> places = new TreeMap<>();
@@ -292,10 +293,80 @@ class ReplicaSelectorTest implements ReplicaSelector.Dialer, ReplicaSelector.Lis
         gamma.isOwner = true;
         probed();
         assertEquals("gamma", probed());
-        assertEquals(List.of("alpha", "beta", ADDRESS), replicaSelector.connections().stream().map((line) -> line.nodeOrAddress)
-            .toList());
+        assertEquals(List.of("alpha", "beta", ADDRESS), connected());
 
         gamma.isOwner = false;
         assertEquals("alpha", probed());
+    }
+
+    @Test
+    void shouldKeepASilentReplicaThatIsReportedOrConfigured()
+    {
+        replicaSelector = new ReplicaSelector("store 'stock'", null, List.of(OTHER_ADDRESS), this, 7);
+        discoverGamma().isStopped = true;
+
+        assertEquals(List.of("alpha", "beta", OTHER_ADDRESS, ADDRESS), connectedAfter(60_000));
+        nodes = "";
+        assertEquals(List.of("alpha", "beta", OTHER_ADDRESS, ADDRESS), connectedAfter(60_000));
+    }
+
+    @Test
+    void shouldForgetAReplicaOnlyOnceItIsBothUnreportedAndSilent()
+    {
+        final FakeReplica gamma = discoverGamma();
+        nodes = NodeAddresses.text(List.of(new NodeAddresses("alpha", "", OTHER_ADDRESS)));
+        assertEquals(List.of("alpha", "beta", ADDRESS), connectedAfter(60_000));
+
+        gamma.isStopped = true;
+        beta.isStopped = true;
+        assertEquals(List.of("alpha", "beta", ADDRESS), connectedAfter(2_999));
+        assertEquals(List.of("alpha", "beta"), connectedAfter(1));
+
+        discoverGamma();
+        assertEquals(List.of("alpha", "beta", ADDRESS), connected());
+    }
+
+    @Test
+    void shouldReportTheNodesOfAllShardsToTheirSharedClient()
+    {
+        final ReplicaSelector outdated = replicaSelector;
+        nodes = NodeAddresses.text(List.of(new NodeAddresses("alpha", ADDRESS, "")));
+        probed();
+        replicaSelector = new ReplicaSelector("shard 'stock-2'", null, List.of(), this, 7);
+        nodes = NodeAddresses.text(
+            List.of(new NodeAddresses("alpha", "127.0.0.1:40202", ""), new NodeAddresses("gamma", OTHER_ADDRESS, "")));
+        outdated.close();
+        probed();
+        try (SharedShardLogs logs = new SharedShardLogs((replicas) -> null))
+        {
+            logs.logOf(replicaSelector);
+            logs.logOf(outdated);
+
+            assertEquals(Map.of("alpha", ADDRESS, "gamma", OTHER_ADDRESS), logs.appendEndpoints(outdated));
+        }
+    }
+
+    private FakeReplica discoverGamma()
+    {
+        final FakeReplica gamma = new FakeReplica("gamma", ADDRESS);
+        nodes = NodeAddresses.text(List.of(new NodeAddresses("gamma", "", ADDRESS)));
+        probed();
+        probed();
+
+        return gamma;
+    }
+
+    private List<String> connectedAfter(final long ms)
+    {
+        probed();
+        after(ms);
+        probed();
+
+        return connected();
+    }
+
+    private List<String> connected()
+    {
+        return replicaSelector.connections().stream().map((connection) -> connection.nodeOrAddress).toList();
     }
 }
