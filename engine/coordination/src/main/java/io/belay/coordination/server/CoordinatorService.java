@@ -30,7 +30,7 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class CoordinatorService implements ClusteredService
 {
-    /** The cluster must not wait for a back-pressured client, which will retry its request. */
+    /** An offer fails once when its stream begins a new term. */
     private static final int RESPONSE_ATTEMPTS_MAX = 3;
     /** How long a request counts as recent. Long enough for every idle thread to notice it and start polling more often. */
     private static final long RECENT_REQUEST_NS = 100_000_000;
@@ -220,13 +220,18 @@ final class CoordinatorService implements ClusteredService
         }
     }
 
+    /**
+     * Drops the response if the client is gone or back-pressured. Waiting would delay the other clients until they reconnect, and
+     * the requests of their old sessions would then cause further waits, without end.
+     */
     private void reply(final ClientSession client, final int length)
     {
         try
         {
-            for (int i = 0; i < RESPONSE_ATTEMPTS_MAX && client.offer(reply, 0, length) < 0; i++)
+            long result = ExclusivePublication.ADMIN_ACTION;
+            for (int i = 0; i < RESPONSE_ATTEMPTS_MAX && ExclusivePublication.ADMIN_ACTION == result; i++)
             {
-                idleStrategy.idle();
+                result = client.offer(reply, 0, length);
             }
         }
         catch (final IllegalArgumentException ignore)
