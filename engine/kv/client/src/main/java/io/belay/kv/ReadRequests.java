@@ -161,7 +161,8 @@ final class ReadRequests
         reader.retryNs = nowNs + reader.waitNs() + RETRY_INTERVAL_NS;
 
         // A request for a particular replica must not hold up the others. If it cannot be sent, it is repeated like a lost one.
-        return !byTicket.containsKey(reader.ticket()) ||
+        // The stream is closed if the selector has forgotten that replica.
+        return !byTicket.containsKey(reader.ticket()) || (null != reader.replica && !reader.replica.requests.isConnected()) ||
             reader.offerRequest((null == reader.replica ? replica : reader.replica).requests) || null != reader.replica;
     }
 

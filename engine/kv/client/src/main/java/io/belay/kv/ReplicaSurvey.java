@@ -78,9 +78,9 @@ final class ReplicaSurvey
     {
         for (int round = 0; round < 2; round++) // The first round may discover further replicas.
         {
-            final int known = replicas.connections().size();
+            final List<StoreReplicaConnection> known = List.copyOf(replicas.connections());
             connection.requestStatus(List.of(shard));
-            if (0 == round || known != replicas.connections().size())
+            if (0 == round || !known.containsAll(replicas.connections()))
             {
                 connection.await((nowNs) -> replicas.connections().stream().noneMatch(StoreReplicaConnection::isStatusPending),
                     TIMEOUT_NS);

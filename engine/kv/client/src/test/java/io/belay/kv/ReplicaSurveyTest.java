@@ -1,5 +1,6 @@
 package io.belay.kv;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 import io.belay.client.log.LogAppender;
+import io.belay.sbe.kv.ReadMode;
+import io.belay.sbe.kv.ReadSubject;
 import io.belay.transport.TransportException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +65,37 @@ class ReplicaSurveyTest
         store.beta.isOwner = true;
 
         assertTrue(survey.status().get("beta").isOwner());
+    }
+
+    @Test
+    void shouldReportTheReplacementOfAReplicaThatIsForgottenInTheSameSurvey()
+    {
+        final StubStore.Replica gamma = store.replaceRemoteReplica("gamma", "127.0.0.1:40200");
+        assertNotNull(survey.status().get("gamma"));
+        gamma.isStopped = true;
+        assertNull(survey.status().get("gamma"));
+        nowNs += TimeUnit.HOURS.toNanos(1);
+        store.replaceRemoteReplica("delta", "127.0.0.1:40201");
+
+        final Map<String, CopyStatus> replicas = survey.status();
+
+        assertNotNull(replicas.get("delta"));
+        assertFalse(replicas.containsKey("gamma"));
+    }
+
+    @Test
+    void shouldStayUsableIfAReplicaIsForgottenWhileItIsInspected()
+    {
+        store.replaceRemoteReplica("gamma", "127.0.0.1:40200");
+        survey.status();
+        final StoreReplicaConnection gamma = connection.first.replicas.connections().get(2);
+        store.replaceRemoteReplica("delta", "127.0.0.1:40201");
+        final Inspection inspection = new Inspection(connection.first, ReadSubject.HEAT, ReadMode.APPLIED).at(gamma);
+
+        assertFalse(connection.await((timeNs) -> inspection.isDone(), TimeUnit.SECONDS.toNanos(5)));
+
+        assertFalse(connection.first.replicas.connections().contains(gamma));
+        assertNotNull(survey.status().get("alpha"));
     }
 
     /** The replicas run, and the clock advances, only while the client waits. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.client.log.LogAppender;
 import io.belay.kv.wire.RangeTable;
+import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.BooleanType;
 import io.belay.sbe.kv.KvCode;
@@ -43,8 +44,8 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
     static final long CLOCK = 100;
 
     private final MemoryStreams streams = new MemoryStreams(256 * 1024, MemoryStreams.CLAIM_LENGTH_MAX_DEFAULT);
-    final Replica alpha = new Replica("alpha", true);
-    final Replica beta = new Replica("beta", false);
+    final Replica alpha = new Replica("alpha", "alpha", true);
+    final Replica beta = new Replica("beta", "beta", false);
     final List<Answer> answers = new ArrayList<>();
     /** The shards other than the first to whose replicas the client has tried to connect. None of them responds. */
     final Set<String> dialledShards = new TreeSet<>();
@@ -53,6 +54,9 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
     final ClientCycle cycle = new ClientCycle(this::selectorOf, (replicas) -> this, TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS),
         (answer) -> answers.add(answer.copy()));
     final PageReader pageReader = new PageReader(cycle.first.readRequests, () -> { });
+    /** The replica on another machine, or null, and the list of nodes that names it. */
+    private Replica remote;
+    private String nodes = "";
     private long nowNs;
     private long lastSequence;
 
@@ -76,12 +80,12 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
         private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
-        private Replica(final String node, final boolean isOwner)
+        private Replica(final String node, final String place, final boolean isOwner)
         {
             this.node = node;
             this.isOwner = isOwner;
-            in = streams.inbound(node, 1, SourceListener.NONE);
-            out = streams.outbound(node, 2);
+            in = streams.inbound(place, 1, SourceListener.NONE);
+            out = streams.outbound(place, 2);
         }
 
         /** Ends the replica's subscription, as the driver does some seconds after its process has died. */
@@ -153,8 +157,8 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
             final KvStateEncoder state =
                 new KvStateEncoder().wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, header).epoch(1).txid(1).clock(CLOCK);
             send(new KvStatusEncoder().wrapAndApplyHeader(buffer, 0, header).owner(isOwner ? BooleanType.T : BooleanType.F)
-                .ready(BooleanType.T).putState(state.buffer(), 0, state.limit()).node(node).market("stock").trouble("").nodes("")
-                .limit());
+                .ready(BooleanType.T).putState(state.buffer(), 0, state.limit()).node(node).market("stock").trouble("")
+                .nodes(nodes).limit());
         }
 
         /** Sends a page without items. */
@@ -248,6 +252,19 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
     {
         alpha.poll();
         beta.poll();
+        if (null != remote)
+        {
+            remote.poll();
+        }
+    }
+
+    /** Starts a replica on another machine. The previous one stops, and is no longer reported. */
+    Replica replaceRemoteReplica(final String node, final String address)
+    {
+        remote = new Replica(node, address, false);
+        nodes = NodeAddresses.text(List.of(new NodeAddresses(node, "", address)));
+
+        return remote;
     }
 
     @Override
@@ -259,13 +276,14 @@ final class StubStore implements ReplicaSelector.Dialer, LogAppender
     @Override
     public boolean isRemote()
     {
-        return false;
+        return null != remote;
     }
 
     @Override
     public StoreReplicaConnection dial(final String node, final boolean isLocal)
     {
-        return new StoreReplicaConnection(node, streams.outbound(node, 1), streams.inbound(node, 2, SourceListener.NONE), 2, "");
+        return new StoreReplicaConnection(node, streams.outbound(node, 1), streams.inbound(node, 2, SourceListener.NONE), 2,
+            isLocal ? "" : "127.0.0.1:40300");
     }
 
     @Override
