@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code belay coordinator} processes, and queries them with {@code belay cluster}. */
 @Timeout(value = 300, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("slow")
 class CoordinatorTest
 {
+    private static final String WAITING = "belay: this coordinator is waiting for a quorum";
+
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
     @TempDir
     private Path directory;
@@ -152,17 +156,25 @@ class CoordinatorTest
         return CommandRun.of("cluster", command, "--config", file.toString());
     }
 
-    @Test
-    void shouldLogWaitingForPeersAndJoining()
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLogWaitingForPeersAndJoining(final boolean isLeaderKilled) throws IOException
     {
         final String members = Cluster.withoutDriver(directory).withCoordinators(3).get(CoordinatorConfig.MEMBERS);
-        final Child first = coordinator(members, "c1").awaitLine("belay: this coordinator is waiting for a quorum");
+        final Child first = coordinator(members, "c1").awaitLine(WAITING);
         final Child second = coordinator(members, "c2");
         first.awaitLine("belay: this coordinator has joined a quorum");
+        final Path file = Files.writeString(directory.resolve("group.properties"), CoordinatorConfig.MEMBERS + "=" + members);
+        Await.until("both are ready", () -> 0 == probe(file, "c1").code() && 0 == probe(file, "c2").code(),
+            () -> cluster("members", file));
+        final boolean isFirstLeader =
+            cluster("members", file).out().lines().anyMatch((line) -> line.startsWith("c1 ") && line.endsWith("LEADS"));
+        final Child survivor = isFirstLeader == isLeaderKilled ? second : first;
+        final int waitCount = (int)survivor.output().lines().filter((line) -> line.startsWith(WAITING)).count();
 
-        second.kill();
-        first.awaitLines("belay: this coordinator is waiting for a quorum", 2);
-        assertFalse(first.output().contains("WARN"), first::output);
+        (survivor == first ? second : first).kill();
+        survivor.awaitLines(WAITING, waitCount + 1);
+        assertFalse(survivor.output().contains("WARN"), survivor::output);
     }
 
     @Test

@@ -174,12 +174,18 @@ class RemoteAccessTest
             BelayClient client = BelayClient.connect(
                 context(lonely.aeronDirectoryName()).remote(true).reportedNodes(() -> reported)))
         {
-            Await.until("all three are tried", () -> 3 == countConnectionsAfterSearch(client, aeron), () -> "");
+            awaitConnections(3, client, aeron);
             reported.keySet().retainAll(List.of(ALPHA));
 
-            Await.until("only alpha is tried", () -> 1 == countConnectionsAfterSearch(client, aeron), () -> "");
+            awaitConnections(1, client, aeron);
             appendDurably(client.market(BTC), 10);
         }
+    }
+
+    private static void awaitConnections(final int count, final BelayClient client, final Aeron aeron)
+    {
+        Await.until("the client connects to " + count + " nodes", () -> count == countConnectionsAfterSearch(client, aeron),
+            () -> countConnectionsAfterSearch(client, aeron) + " connections");
     }
 
     private static int countConnectionsAfterSearch(final BelayClient client, final Aeron aeron)
