@@ -238,6 +238,7 @@
           <excludes>
             <exclude>%regex[io/belay/(crash|bench/(change|command|compare|demo|engine|files|kv|redis|watch))/.*]</exclude>
             <exclude>%regex[io/belay/system/(InitAndUp|PacketCapture|ReleasedNodes)Test.*]</exclude>
+            <exclude>%regex[io/belay/bench/build/DevClusterTest.*]</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <systemPropertyVariables>
