@@ -95,6 +95,7 @@ final class PortChecks
             "") :
             inUse.failure(endpoint + ": no node is running in " + node.config().directory() + ", but UDP port " + port +
                 " is in use, or this user may not bind it", "run 'ss -lunp' to find the process. If it is this node's media " +
-                "driver, specify the node's directory: -Dbelay.dir=DIR");
+                "driver, specify the node's directory: -Dbelay.dir=DIR. If the node has just been killed, try again in a " +
+                "minute, when the driver has released the port");
     }
 }
