@@ -159,11 +159,24 @@ final class ReadRequests
     private boolean send(final PageReader reader, final StoreReplicaConnection replica, final long nowNs)
     {
         reader.retryNs = nowNs + reader.waitNs() + RETRY_INTERVAL_NS;
+        if (!byTicket.containsKey(reader.ticket()))
+        {
+            return true;
+        }
+
+        if (null == reader.replica)
+        {
+            return reader.offerRequest(replica.requests);
+        }
 
         // A request for a particular replica must not hold up the others. If it cannot be sent, it is repeated like a lost one.
         // The stream is closed if the selector has forgotten that replica.
-        return !byTicket.containsKey(reader.ticket()) || (null != reader.replica && !reader.replica.requests.isConnected()) ||
-            reader.offerRequest((null == reader.replica ? replica : reader.replica).requests) || null != reader.replica;
+        if (reader.replica.requests.isConnected())
+        {
+            reader.offerRequest(reader.replica.requests);
+        }
+
+        return true;
     }
 
     /** @param lock null unless the code is LOCKED. */
