@@ -68,6 +68,12 @@ public final class SnapshotHeadCodec
         return clientsOffset(fixed.getShort(FIXED_LENGTH - Short.BYTES) & 0xFFFF);
     }
 
+    /** Returns the timestamp of the snapshot's last entry, given the first {@link #FIXED_LENGTH} bytes. */
+    public static long lastHlc(final ByteBuffer fixed)
+    {
+        return fixed.getLong(MessageHeaderDecoder.ENCODED_LENGTH + SnapshotHeadDecoder.lastHlcEncodingOffset());
+    }
+
     /** Returns how many epochs fit into a header of a given length that has no deduplication table. */
     static int chainCapacity(final int length)
     {

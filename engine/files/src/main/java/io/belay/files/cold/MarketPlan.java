@@ -35,6 +35,9 @@ public final class MarketPlan
     private final long marketId;
     private final RebuildGoal goal;
     private final ColdHistory history;
+    private final SnapshotSearch search;
+    /** The snapshot at which the plan would start without {@link RebuildGoal#fromNewestSnapshot}, or null. */
+    private final SnapshotObject earliestBase;
     private final List<String> gaps = new ArrayList<>();
     private ColdHistory.Run run;
     private List<ObjectName> snapshots = List.of();
@@ -76,6 +79,7 @@ public final class MarketPlan
         this.marketId = marketId;
         this.goal = goal;
         this.history = history;
+        search = new SnapshotSearch(store);
         SegmentHead before = null;
         for (final ColdHistory.Run each : history.runs())
         {
@@ -95,11 +99,31 @@ public final class MarketPlan
         }
 
         failureReason = null == run ? "the cold tier has no entries of this market" : check(before);
+        earliestBase = base;
         if (null == failureReason && goal.fromNewestSnapshot())
         {
             final List<ObjectName> usable = snapshotsUpTo(last().position());
             base = usable.isEmpty() ? base : new SnapshotObject(store, usable.get(0));
         }
+    }
+
+    /** Copies a plan, and starts it as early as possible. Reads nothing, because a writer may have merged the objects. */
+    private MarketPlan(final MarketPlan other)
+    {
+        store = other.store;
+        marketId = other.marketId;
+        goal = other.goal;
+        history = other.history;
+        search = other.search;
+        earliestBase = other.earliestBase;
+        gaps.addAll(other.gaps);
+        run = other.run;
+        snapshots = other.snapshots;
+        base = earliestBase;
+        start = other.start;
+        end = other.end;
+        failureReason = other.failureReason;
+        last = other.last;
     }
 
     private static String describeGap(final long position, final long txid, final SegmentHead next)
@@ -207,17 +231,10 @@ public final class MarketPlan
     /** Returns a plan with the same end that starts at the newest snapshot up to a timestamp, or else as early as possible. */
     public MarketPlan startingBy(final long hlc) throws IOException
     {
-        final MarketPlan tail = new MarketPlan(store, marketId, history, goal.fromEarliest());
-        tail.last = last();
-        for (final ObjectName name : tail.snapshotsUpTo(last.position()))
-        {
-            final SnapshotObject snapshot = new SnapshotObject(store, name);
-            if (snapshot.head.numbers().lastHlc() <= hlc)
-            {
-                tail.base = snapshot;
-                break;
-            }
-        }
+        final long lastPosition = last().position();
+        final MarketPlan tail = new MarketPlan(this);
+        final SnapshotObject snapshot = search.newestUpTo(tail.snapshotsUpTo(lastPosition), hlc);
+        tail.base = null == snapshot ? earliestBase : snapshot;
 
         return tail;
     }

@@ -36,11 +36,6 @@ public record RebuildGoal(long txid, long hlc, long epoch, boolean mayLackStart,
         return new RebuildGoal(lastTxid, lastHlc, epoch, mayLackStart, fromNewestSnapshot);
     }
 
-    RebuildGoal fromEarliest()
-    {
-        return new RebuildGoal(txid, hlc, epoch, mayLackStart, false);
-    }
-
     boolean isWanted(final DirectBuffer entry)
     {
         return Entry.txidBefore(entry, 0) < txid && Entry.hlc(entry, 0) <= hlc && Entry.epoch(entry, 0) <= epoch;

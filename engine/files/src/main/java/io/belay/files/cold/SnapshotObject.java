@@ -23,8 +23,8 @@ final class SnapshotObject
     private static final int CHUNK_LENGTH = 256 << 10;
 
     final SnapshotHead head;
+    final ObjectName name;
     private final SegmentStore store;
-    private final ObjectName name;
     private final byte[] headBytes;
 
     /** Reads and validates the snapshot's header. */
@@ -32,9 +32,9 @@ final class SnapshotObject
     {
         this.store = store;
         this.name = name;
-        final int clientsOffset = SnapshotHeadCodec.clientsOffset(read(SnapshotHeadCodec.FIXED_LENGTH));
-        final int clientsLength = read(clientsOffset).getInt(clientsOffset - Integer.BYTES);
-        headBytes = read(clientsOffset + Math.max(0, Math.min(clientsLength, SnapshotHeadCodec.LENGTH_MAX))).array();
+        final int clientsOffset = SnapshotHeadCodec.clientsOffset(read(store, name, SnapshotHeadCodec.FIXED_LENGTH));
+        final int clientsLength = read(store, name, clientsOffset).getInt(clientsOffset - Integer.BYTES);
+        headBytes = read(store, name, clientsOffset + Math.max(0, Math.min(clientsLength, SnapshotHeadCodec.LENGTH_MAX))).array();
         head = SnapshotHeadCodec.decode(headBytes);
         if (null == head || name.marketId() != head.numbers().marketId() || name.last() != head.numbers().position() ||
             name.epoch() != head.numbers().epoch())
@@ -49,7 +49,13 @@ final class SnapshotObject
         return headBytes.length + head.bytesLength();
     }
 
-    private ByteBuffer read(final int length) throws IOException
+    /** Returns a snapshot's timestamp with one small request, which cannot detect a corrupt header. */
+    static long unverifiedHlc(final SegmentStore store, final ObjectName name) throws IOException
+    {
+        return SnapshotHeadCodec.lastHlc(read(store, name, SnapshotHeadCodec.FIXED_LENGTH));
+    }
+
+    private static ByteBuffer read(final SegmentStore store, final ObjectName name, final int length) throws IOException
     {
         try (InputStream in = store.open(name.toString(), 0, length))
         {

@@ -15,10 +15,12 @@ import java.util.Map;
 
 import io.belay.fanout.Archive;
 import io.belay.files.segment.CorruptObjectException;
+import io.belay.files.segment.ObjectName;
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.MemoryJournal;
 import io.belay.journal.SnapshotConfig;
+import io.belay.journal.SnapshotHeadCodec;
 import io.belay.journal.SnapshotStore;
 import io.belay.wire.Entry;
 import org.junit.jupiter.api.Test;
@@ -172,6 +174,78 @@ class MarketPlanTest extends ColdRig
         assertEquals(36, plan.startingBy(Entry.hlc(node.entry(50), 0) - 1).txidBefore());
         assertEquals(plan.hlcBefore(), plan.startingBy(0).hlcBefore());
         assertEquals(plan.last(), plan.startingBy(Long.MAX_VALUE).last());
+    }
+
+    /** A search that takes longer than the writer leaves between two deletions would start again for ever. */
+    @Test
+    void shouldFindASnapshotByTimeWithFewRequests() throws IOException
+    {
+        writeSnapshots(30, 60);
+
+        for (long position = 29; position <= 60; position++)
+        {
+            final MarketPlan plan = planInPlace();
+            final int callCount = store.callCount();
+
+            assertEquals(position < 30 ? 0 : position, plan.startingBy(Entry.hlc(node.entry(position), 0)).positionBefore());
+            assertTrue(store.callCount() - callCount <= 8, (store.callCount() - callCount) + " requests for " + position);
+        }
+    }
+
+    /** The search for a store's consistent point asks again after it has read the entries, which can take minutes. */
+    @Test
+    void shouldFindTheSameSnapshotAgainAfterAWriterHasDeletedTheObjects() throws IOException
+    {
+        writeSnapshots(40, 50);
+        final MarketPlan plan = planInPlace();
+        final long hlc = Entry.hlc(node.entry(42), 0);
+        plan.startingBy(hlc);
+
+        store.objects.clear();
+
+        assertEquals(42, plan.startingBy(hlc).positionBefore());
+    }
+
+    @Test
+    void shouldNeverStartAtACorruptOrLaterSnapshotIfAHeaderIsAltered() throws IOException
+    {
+        writeSnapshots(40, 42);
+        final byte[] bytes = store.objects.get(object("41-41.snapshot"));
+
+        for (int i = 0; i < SnapshotHeadCodec.FIXED_LENGTH; i++)
+        {
+            for (final byte value : new byte[]{0, Byte.MAX_VALUE})
+            {
+                final byte[] altered = bytes.clone();
+                altered[i] = value == bytes[i] ? (byte)~value : value;
+                store.objects.put(object("41-41.snapshot"), altered);
+                try
+                {
+                    assertEquals(40, plan(ALL).startingBy(Entry.hlc(node.entry(41), 0)).positionBefore(), "byte " + i);
+                }
+                catch (final CorruptObjectException ex)
+                {
+                    assertEquals(41, ex.name().last());
+                }
+            }
+        }
+    }
+
+    private void writeSnapshots(final long first, final long last) throws IOException
+    {
+        config = new ColdConfig(16, 1 << 20, PARTIAL_INTERVAL_NS, 0, 0);
+        for (long position = first; position <= last; position++)
+        {
+            write(node.store(position));
+        }
+    }
+
+    /** Returns a plan that reads the rig's own store, and not a copy. */
+    private MarketPlan planInPlace() throws IOException
+    {
+        final long marketId = MarketHistoryFixture.MARKET_ID;
+
+        return new MarketPlan(store, marketId, ObjectName.list(store, marketId, 0), ALL);
     }
 
     @Test
