@@ -21,7 +21,6 @@ import io.belay.files.pull.PublishedFileObjects;
 import io.belay.files.store.SegmentStore;
 import io.belay.files.store.StoredObject;
 import io.belay.support.api.Internal;
-import io.belay.wire.Entry;
 import io.belay.wire.MarketId;
 import org.agrona.DirectBuffer;
 
@@ -69,10 +68,9 @@ public final class PublishedFilesCheck
             AnnouncementLog.read(state, apply);
         }
 
-        try (Archive.Entries entries = plan.openEntries())
+        try (Archive.Entries entries = plan.openEntries(plan.positionBefore() + 1, plan.last().position(), 1))
         {
-            for (DirectBuffer entry = entries.next();
-                null != entry && Entry.position(entry, 0) <= plan.last().position(); entry = entries.next())
+            for (DirectBuffer entry = entries.next(); null != entry; entry = entries.next())
             {
                 apply.accept(entry);
             }

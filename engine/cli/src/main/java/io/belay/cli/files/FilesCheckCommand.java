@@ -306,10 +306,11 @@ final class FilesCheckCommand implements Callable<Integer>
         try
         {
             final BitSet verified = new BitSet(); // A check may list the market again; verify each object only once.
+            final Set<ObjectName> verifiedUnlisted = new HashSet<>();
             final MarketCheck check = MarketCheck.of(store, marketId, listing, (name, length) ->
             {
                 final int index = listing.indexOf(name);
-                if (index >= 0 && verified.get(index))
+                if (index >= 0 ? verified.get(index) : verifiedUnlisted.contains(name))
                 {
                     return;
                 }
@@ -323,6 +324,10 @@ final class FilesCheckCommand implements Callable<Integer>
                 {
                     verified.set(index);
                     onChecked(length);
+                }
+                else
+                {
+                    verifiedUnlisted.add(name);
                 }
             });
             check.corrupt()

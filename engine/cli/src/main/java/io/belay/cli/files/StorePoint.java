@@ -34,6 +34,8 @@ final class StorePoint
     private final Map<String, Long> epochs = new HashMap<>();
     private Map<String, StoreCut.Stop> stops = Map.of();
     private StoreCut cut;
+    /** The latest time at which the logs may start. A new attempt keeps it, so as not to repeat a discarded pass. */
+    private long startByHlc = Long.MAX_VALUE;
     private boolean lacksOverlap;
     private boolean isApplied;
     private boolean breaksTransactions;
@@ -54,15 +56,11 @@ final class StorePoint
     {
         final StoreFinder finder = new StoreFinder();
         final List<String> unknown = new ArrayList<>();
-        for (final PlannedMarket market : plan.markets().values())
+        for (final PlannedMarket market : List.copyOf(plan.markets().values()))
         {
-            try
+            if (!examine(plan, market, finder))
             {
-                finder.add(market.name(), logOf(market.plan().startingBy(market.plan().last().hlc() - StoreCut.OVERLAP), 1));
-            }
-            catch (final CorruptObjectException | NoSuchFileException ex)
-            {
-                unknown.add(market.name()); // The rebuild may not need that object.
+                unknown.add(market.name());
             }
         }
 
@@ -70,6 +68,35 @@ final class StorePoint
         onUnknown.accept(unknown);
 
         return finder.stores();
+    }
+
+    /** Passes the end of a market to the finder. Returns false if it cannot be read. */
+    private static boolean examine(final RebuildPlan plan, final PlannedMarket market, final StoreFinder finder)
+        throws IOException
+    {
+        for (int attempt = 1; attempt <= ATTEMPTS_MAX; attempt++)
+        {
+            try
+            {
+                finder.add(market.name(), logOf(market.plan().startingBy(market.plan().last().hlc() - StoreCut.OVERLAP), 1));
+
+                return true;
+            }
+            catch (final CorruptObjectException ex)
+            {
+                return false; // The rebuild may not need that object.
+            }
+            catch (final NoSuchFileException ex)
+            {
+                plan.replan(List.of(market), ex); // A running writer has merged or pruned the object.
+                if (plan.refused().contains(market.name()))
+                {
+                    return false;
+                }
+            }
+        }
+
+        return false;
     }
 
     /**
@@ -189,26 +216,26 @@ final class StorePoint
 
         List<Long> starts = List.of();
         boolean isCovered = true;
-        boolean trustsTimestamps = true;
-        while (!starts.equals(openLogs(trustsTimestamps ? earliestEnd - StoreCut.OVERLAP : 0)))
+        startByHlc = Math.min(startByHlc, earliestEnd - StoreCut.OVERLAP);
+        while (!starts.equals(openLogs()))
         {
             starts = starts();
             cut = logs.size() > 1 ? new StoreCut(markets.get(0), logs) : null;
             stops = null == cut ? Map.of() : cut.find();
             isCovered = null == cut || cut.coversSnapshots();
-            trustsTimestamps &= isCovered;
             earliestEnd = stops.values().stream().mapToLong(StoreCut.Stop::hlc).reduce(earliestEnd, Math::min);
+            startByHlc = Math.min(startByHlc, isCovered ? earliestEnd - StoreCut.OVERLAP : 0);
         }
 
         final long latestStart = earliestEnd - StoreCut.OVERLAP;
         lacksOverlap = !isCovered || (logs.size() > 1 && starts.stream().anyMatch((hlc) -> hlc > latestStart));
     }
 
-    private List<Long> openLogs(final long latestStart) throws IOException
+    private List<Long> openLogs() throws IOException
     {
         for (final PlannedMarket market : planned())
         {
-            logs.put(market.name(), logOf(market.plan().startingBy(latestStart), markets.size()));
+            logs.put(market.name(), logOf(market.plan().startingBy(startByHlc), markets.size()));
         }
 
         addEmptyLogs();

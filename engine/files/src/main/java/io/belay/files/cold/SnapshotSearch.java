@@ -55,9 +55,10 @@ final class SnapshotSearch
         if (null == found || !found.name.equals(newestFirst.get(high)))
         {
             found = new SnapshotObject(store, newestFirst.get(high));
+            timestamps.put(found.name, found.head.numbers().lastHlc());
         }
 
-        return found;
+        return found.head.numbers().lastHlc() <= hlc ? found : newestUpTo(newestFirst, hlc);
     }
 
     private long timestampOf(final ObjectName name) throws IOException

@@ -12,6 +12,7 @@ import io.belay.files.segment.PackedSegment;
 import io.belay.files.store.RateLimiter;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotHead;
+import io.belay.journal.StoredSnapshot;
 import io.belay.journal.tools.WalEntries;
 import io.belay.sbe.wal.BooleanType;
 import io.belay.sbe.wal.EpochStartEncoder;
@@ -181,6 +182,20 @@ public final class MarketHistoryFixture
         final PackedSegment segment = pack(first, last);
         final ObjectName name = segment.head().name(ObjectName.Kind.SEGMENT);
         store.write(name.toString(), segment);
+
+        return name;
+    }
+
+    /** Stores a snapshot as of a position, and returns the name of its object. */
+    public String putSnapshot(final MemoryStore store, final long position) throws IOException
+    {
+        final StoredSnapshot snapshot = store(position).snapshots.newest(history.marketId());
+        final String name =
+            new ObjectName(ObjectName.Kind.SNAPSHOT, history.marketId(), position, position, snapshot.epoch()).toString();
+        try (NodeSnapshots.OpenSnapshot file = snapshots.open(snapshot))
+        {
+            store.write(name, file);
+        }
 
         return name;
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -229,6 +230,20 @@ class MarketPlanTest extends ColdRig
                 }
             }
         }
+    }
+
+    @Test
+    void shouldNotStartAtALaterSnapshotIfItsTimestampWasReadWrongOnce() throws IOException
+    {
+        writeSnapshots(40, 41);
+        final String name = object("41-41.snapshot");
+        final byte[] intact = store.objects.get(name);
+        final Iterator<byte[]> versions = List.of(new byte[intact.length]).iterator();
+        final MarketPlan plan = planInPlace();
+        store.beforeEachRead((read) ->
+            store.objects.put(name, name.equals(read) && versions.hasNext() ? versions.next() : intact));
+
+        assertEquals(40, plan.startingBy(Entry.hlc(node.entry(40), 0)).positionBefore());
     }
 
     private void writeSnapshots(final long first, final long last) throws IOException

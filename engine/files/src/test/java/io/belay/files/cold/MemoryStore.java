@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 import io.belay.files.store.AccessRefusedException;
 import io.belay.files.store.Content;
@@ -24,6 +25,7 @@ public final class MemoryStore implements SegmentStore
     private BooleanSupplier fails = () -> false;
     private NavigableMap<String, byte[]> listed = objects;
     private Runnable beforeNextRead;
+    private Consumer<String> beforeEachRead = (name) -> { };
     private int callCount;
     private boolean refusesDeletes;
 
@@ -43,6 +45,12 @@ public final class MemoryStore implements SegmentStore
     void beforeNextRead(final Runnable action)
     {
         beforeNextRead = action;
+    }
+
+    /** Runs an action whenever an object is about to be opened, and passes it the object's name. */
+    public void beforeEachRead(final Consumer<String> action)
+    {
+        beforeEachRead = action;
     }
 
     void refuseDeletes()
@@ -102,6 +110,7 @@ public final class MemoryStore implements SegmentStore
     public InputStream open(final String name, final long offset, final long length) throws IOException
     {
         mayFail();
+        beforeEachRead.accept(name);
         final Runnable action = beforeNextRead;
         beforeNextRead = null;
         if (null != action)
