@@ -48,8 +48,7 @@ final class RelistingEntries implements Archive.Entries
             reader.close();
             final ColdHistory history =
                 new ColdHistory(store, ObjectName.list(store, plan.marketId(), 0), plan.end().lastEpoch());
-            final ColdHistory.Run run = history.runs().stream()
-                .filter((each) -> each.first() <= position && lastPosition <= each.last()).findFirst().orElseThrow(() -> ex);
+            final ColdHistory.Run run = history.runs().stream().filter(this::continuesPlan).findFirst().orElseThrow(() -> ex);
             reader = new RunReader(store, run.from(position).pieces(), position, rangeLength);
             entry = reader.next();
         }
@@ -62,6 +61,13 @@ final class RelistingEntries implements Archive.Entries
         position++;
 
         return entry;
+    }
+
+    /** A run that ends in an earlier epoch may be an abandoned history, if the plan's objects now end in a later one. */
+    private boolean continuesPlan(final ColdHistory.Run run)
+    {
+        return run.first() <= position && lastPosition <= run.last() &&
+            run.pieces().get(run.pieces().size() - 1).name().epoch() == plan.end().lastEpoch();
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -268,7 +269,7 @@ class MarketPlanTest extends ColdRig
     {
         node.put(store, 1, 30);
         node.put(store, 31, 40);
-        try (Archive.Entries entries = plan(ALL).openEntries(1, 35, 2))
+        try (Archive.Entries entries = planInPlace().openEntries(1, 35, 2))
         {
             store.objects.pollLastEntry();
             node.put(store, 31, 50);
@@ -279,6 +280,20 @@ class MarketPlanTest extends ColdRig
             }
 
             assertNull(entries.next());
+        }
+    }
+
+    @Test
+    void shouldNotContinueInAnotherHistoryAfterAWriterHasMergedObjectsIntoALaterEpoch() throws IOException
+    {
+        node.upTo(20).to(70).put(store, 1, 70);
+        final String merged = node.put(store, 1, 40).toString();
+        try (Archive.Entries entries = planInPlace().openEntries(30, 35, 2))
+        {
+            store.objects.remove(merged);
+            node.handOver(1).put(store, 1, 62);
+
+            assertThrows(NoSuchFileException.class, entries::next);
         }
     }
 
