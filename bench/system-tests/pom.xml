@@ -237,8 +237,7 @@
           <!-- HeavySuiteTest runs these classes. -Dtest= can still select one. -->
           <excludes>
             <exclude>%regex[io/belay/(crash|bench/(change|command|compare|demo|engine|files|kv|redis|watch))/.*]</exclude>
-            <exclude>%regex[io/belay/system/(InitAndUp|PacketCapture|ReleasedNodes)Test.*]</exclude>
-            <exclude>%regex[io/belay/bench/build/DevClusterTest.*]</exclude>
+            <exclude>%regex[io/belay/system/(DevCluster|InitAndUp|PacketCapture|ReleasedNodes)Test.*]</exclude>
             <exclude>**/*$*</exclude>
           </excludes>
           <systemPropertyVariables>

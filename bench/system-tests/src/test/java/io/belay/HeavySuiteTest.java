@@ -17,8 +17,8 @@ import org.junit.platform.suite.api.Suite;
     "io.belay.crash", "io.belay.bench.change", "io.belay.bench.command", "io.belay.bench.compare", "io.belay.bench.demo",
     "io.belay.bench.engine", "io.belay.bench.files", "io.belay.bench.kv", "io.belay.bench.redis", "io.belay.bench.watch"})
 @SelectClasses(names = {
-    "io.belay.system.InitAndUpTest", "io.belay.system.PacketCaptureTest", "io.belay.system.ReleasedNodesTest",
-    "io.belay.bench.build.DevClusterTest"})
+    "io.belay.system.DevClusterTest", "io.belay.system.InitAndUpTest", "io.belay.system.PacketCaptureTest",
+    "io.belay.system.ReleasedNodesTest"})
 class HeavySuiteTest
 {
     private HeavySuiteTest()

@@ -27,7 +27,7 @@ import org.agrona.IoUtil;
  * A Bash session in a directory that stands in for a checkout. Its {@code scripts/belay} runs the assembled product without ever
  * starting a build. In commands and files, the manual's directories and ports are replaced with private ones.
  */
-final class Terminal implements AutoCloseable
+public final class Terminal implements AutoCloseable
 {
     static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
 
@@ -42,10 +42,10 @@ final class Terminal implements AutoCloseable
     private int commandCount;
 
     /** A command that has returned to the prompt. The output of a background job keeps growing. */
-    record Result(int exitStatus, Path outputFile)
+    public record Result(int exitStatus, Path outputFile)
     {
         /** Returns standard output and standard error so far, without the shell's notices about jobs. */
-        String output()
+        public String output()
         {
             try
             {
@@ -58,7 +58,7 @@ final class Terminal implements AutoCloseable
         }
     }
 
-    Terminal(final Path directory) throws IOException
+    public Terminal(final Path directory) throws IOException
     {
         this.directory = directory;
         sharedMemory = Files.createTempDirectory(Path.of("/dev/shm"), "manual-");
@@ -103,7 +103,7 @@ final class Terminal implements AutoCloseable
     }
 
     /** Runs a command line, and waits until the shell is ready for the next one. */
-    Result run(final String line) throws InterruptedException
+    public Result run(final String line) throws InterruptedException
     {
         commandCount++;
         final Path outputFile = directory.resolve("output-" + commandCount);

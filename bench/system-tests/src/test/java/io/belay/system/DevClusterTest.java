@@ -1,5 +1,6 @@
-package io.belay.bench.build;
+package io.belay.system;
 
+import io.belay.bench.build.Terminal;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +19,12 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Runs {@code belay dev} in a shell. {@link ManualExamplesTest} covers its failover and its libraries. */
+/**
+ * Runs {@code belay dev} in a shell. {@code ManualExamplesTest} covers its failover and its libraries.
+ * <p>
+ * Classes run in the order of their names. In this package, this one runs long after those that start other clusters with a
+ * session for each service. Beside them, a node gets a tenth of a core, and its coordinator keeps losing the leader.
+ */
 @Tag("slow")
 @Timeout(600)
 class DevClusterTest
