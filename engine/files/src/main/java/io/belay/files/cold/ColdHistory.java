@@ -267,22 +267,7 @@ public final class ColdHistory
      */
     Piece firstPiece(final Run run, final Predicate<SegmentHead> predicate) throws IOException
     {
-        int low = 0;
-        int high = run.pieces.size();
-        while (low < high)
-        {
-            final int middle = (low + high) >>> 1;
-            if (predicate.test(head(run.pieces.get(middle).name)))
-            {
-                high = middle;
-            }
-            else
-            {
-                low = middle + 1;
-            }
-        }
-
-        return low < run.pieces.size() ? run.pieces.get(low) : null;
+        return ListViews.firstMatch(run.pieces, (piece) -> predicate.test(head(piece.name)));
     }
 
     /** Opens a reader for the entries of a run, starting at the given position. */

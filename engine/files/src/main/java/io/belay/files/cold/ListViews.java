@@ -1,5 +1,6 @@
 package io.belay.files.cold;
 
+import java.io.IOException;
 import java.util.AbstractList;
 import java.util.Comparator;
 import java.util.List;
@@ -97,5 +98,32 @@ final class ListViews
             final boolean isLeft = right == to || (left < middle && order.applyAsInt(spare[left], spare[right]) <= 0);
             target[i] = isLeft ? spare[left++] : spare[right++];
         }
+    }
+
+    /** A predicate that may read from the object store. */
+    interface Condition<T>
+    {
+        boolean test(T element) throws IOException;
+    }
+
+    /** Returns the first element that meets a condition, or null. This is a binary search: all later ones must meet it too. */
+    static <T> T firstMatch(final List<T> list, final Condition<T> condition) throws IOException
+    {
+        int low = 0;
+        int high = list.size();
+        while (low < high)
+        {
+            final int middle = (low + high) >>> 1;
+            if (condition.test(list.get(middle)))
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return low < list.size() ? list.get(low) : null;
     }
 }

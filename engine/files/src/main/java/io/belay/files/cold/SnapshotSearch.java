@@ -9,8 +9,8 @@ import io.belay.files.segment.ObjectName;
 import io.belay.files.store.SegmentStore;
 
 /**
- * Finds a market's snapshot by time. It makes few requests and repeats none, because a running writer keeps deleting the oldest
- * snapshot, and the caller must start again whenever an object is missing.
+ * Finds a market's snapshot by time. It makes few requests, and none for a repeated search, because a running writer keeps
+ * deleting the oldest snapshot, and the caller must start again whenever an object is missing.
  */
 final class SnapshotSearch
 {
@@ -32,30 +32,16 @@ final class SnapshotSearch
      */
     SnapshotObject newestUpTo(final List<ObjectName> newestFirst, final long hlc) throws IOException
     {
-        int low = 0;
-        int high = newestFirst.size();
-        while (low < high)
-        {
-            final int middle = (low + high) >>> 1;
-            if (timestampOf(newestFirst.get(middle)) <= hlc)
-            {
-                high = middle;
-            }
-            else
-            {
-                low = middle + 1;
-            }
-        }
-
-        if (newestFirst.size() == high)
+        final ObjectName name = ListViews.firstMatch(newestFirst, (each) -> timestampOf(each) <= hlc);
+        if (null == name)
         {
             return null;
         }
 
-        if (null == found || !found.name.equals(newestFirst.get(high)))
+        if (null == found || !found.name.equals(name))
         {
-            found = new SnapshotObject(store, newestFirst.get(high));
-            timestamps.put(found.name, found.head.numbers().lastHlc());
+            found = new SnapshotObject(store, name);
+            timestamps.put(name, found.head.numbers().lastHlc());
         }
 
         return found.head.numbers().lastHlc() <= hlc ? found : newestUpTo(newestFirst, hlc);
