@@ -178,6 +178,17 @@ class MarketPlanTest extends ColdRig
         assertEquals(plan.last(), plan.startingBy(Long.MAX_VALUE).last());
     }
 
+    @Test
+    void shouldFindAnEarlierSnapshotForAPlanThatStartsAtTheNewest() throws IOException
+    {
+        writeSnapshots(40, 42);
+        final MarketPlan plan = plan(new RebuildGoal(RebuildGoal.ALL, RebuildGoal.ALL, Long.MAX_VALUE, false, true));
+
+        assertEquals(42, plan.positionBefore());
+        assertEquals(41, plan.startingBy(Entry.hlc(node.entry(41), 0)).positionBefore());
+        assertEquals(0, plan.startingBy(0).positionBefore());
+    }
+
     /** A search that takes longer than the writer leaves between two deletions would start again for ever. */
     @Test
     void shouldFindASnapshotByTimeWithFewRequests() throws IOException
