@@ -60,21 +60,9 @@ class DevClusterTest
     {
         final Terminal.Result dev = terminal.run(
             "BELAY_FILES_COLD=$PWD/backup BELAY_DIR=$PWD/real scripts/belay dev 'my data'" + options + " & DEV=$!");
-        Await.until("belay dev is ready", () -> dev.output().contains("dev.log."), () -> dev.output() + devLog());
+        Await.until("belay dev is ready", () -> dev.output().contains("dev.log."), dev::outputAndDevLogs);
 
         return dev;
-    }
-
-    private String devLog()
-    {
-        try
-        {
-            return Files.readString(directory.resolve("my data/dev.log"));
-        }
-        catch (final IOException ex)
-        {
-            return ex.toString();
-        }
     }
 
     private static String field(final Terminal.Result dev, final String name)

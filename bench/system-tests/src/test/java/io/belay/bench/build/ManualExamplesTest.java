@@ -264,7 +264,7 @@ class ManualExamplesTest
         final boolean hasAppeared =
             Until.holds(POLL_INTERVAL_MS, Terminal.TIMEOUT_NS, () -> ShownOutput.matches(shown, job.output()));
 
-        assertTrue(hasAppeared, () -> "expected\n" + shown + "but got\n" + job.output());
+        assertTrue(hasAppeared, () -> "expected\n" + shown + "but got\n" + job.outputAndDevLogs());
     }
 
     private static void startMachine(final Terminal terminal, final String node) throws InterruptedException

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import io.belay.fixture.ClassArchive;
 import io.belay.support.child.ChildProcess;
@@ -55,6 +56,25 @@ public final class Terminal implements AutoCloseable
             {
                 throw new UncheckedIOException(ex);
             }
+        }
+
+        /** Returns the output and the logs of {@code belay dev}, which show why a cluster is not ready. */
+        public String outputAndDevLogs()
+        {
+            final StringBuilder text = new StringBuilder(output());
+            try (Stream<Path> files = Files.list(outputFile.getParent()))
+            {
+                for (final Path log : files.map((each) -> each.resolve("dev.log")).filter(Files::exists).toList())
+                {
+                    text.append(Files.readString(log));
+                }
+            }
+            catch (final IOException ex)
+            {
+                text.append(ex);
+            }
+
+            return text.toString();
         }
     }
 
