@@ -206,7 +206,8 @@ class ProcessTest
             assertEquals(70, node.awaitExit(), refusing::toString);
         }
 
-        assertTrue(node.output().endsWith("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; restart the " +
+        // The node reports the failure before it stops its threads, which may hang on the disk. They may still log after it.
+        assertTrue(node.output().contains("belay: the journal in " + cluster.directoryOf(ALPHA) + " has failed; restart the " +
             "node, which will verify and recover the journal"), node::output);
         assertFalse(node.output().contains("\tat "), node::output);
     }
