@@ -1,5 +1,6 @@
 package io.belay.fanout;
 
+import java.nio.file.NoSuchFileException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,8 @@ final class ArchivedFrames implements FrameSource
 {
     private static final String NAME = "archive";
     private static final long NODE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** How often the archive is opened at the same positions before a missing object is an error. */
+    private static final int ATTEMPTS_MAX = 5;
 
     private final BelayReader.Context context;
     private final Function<BelayReader.Context, FrameSource> opener;
@@ -30,6 +33,9 @@ final class ArchivedFrames implements FrameSource
     private final DeliveryCounter counter = new DeliveryCounter();
     private boolean hasOpenedNode;
     private long reconnectCount;
+    /** The positions at which an object of the archive was last missing, and how often in a row. */
+    private Map<String, ReadPosition> missingPositions;
+    private int missingCount;
 
     ArchivedFrames(final BelayReader.Context context, final Function<BelayReader.Context, FrameSource> opener)
     {
@@ -136,16 +142,27 @@ final class ArchivedFrames implements FrameSource
         }
         catch (final ReaderException ex)
         {
+            final boolean isRetried = ex.getCause() instanceof NoSuchFileException && countMissingObject() < ATTEMPTS_MAX;
             close(); // The next poll starts over from the current positions.
             fallbackPositions.clear();
             hasOpenedNode = false;
-            if (ReaderException.Code.INTERRUPTED == ex.code())
+            if (isRetried || ReaderException.Code.INTERRUPTED == ex.code())
             {
                 return counter.count();
             }
 
             throw ex;
         }
+    }
+
+    /** An object disappears when the archive's writer merges it into another, which the next listing shows. */
+    private int countMissingObject()
+    {
+        final Map<String, ReadPosition> current = archived.positions();
+        missingCount = current.equals(missingPositions) ? Math.min(missingCount + 1, ATTEMPTS_MAX) : 1;
+        missingPositions = current;
+
+        return missingCount;
     }
 
     @Override

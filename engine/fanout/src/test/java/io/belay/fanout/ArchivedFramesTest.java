@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -38,6 +40,8 @@ class ArchivedFramesTest
     private final List<String> markets = new ArrayList<>(List.of(MARKET));
     private int openCount;
     private long damagedTxid = -1;
+    /** Maps the txid from which the archive is opened to the txid whose object disappears afterwards. */
+    private LongUnaryOperator missingTxid = (from) -> -1;
     private boolean isNodeGone;
     private boolean isInterrupting;
     private FrameSource frames;
@@ -69,6 +73,11 @@ class ArchivedFramesTest
                 {
                     Interrupts.restore(isInterrupting);
                     throw new IOException("the bucket is out of reach");
+                }
+
+                if (null != entry && missingTxid.applyAsLong(from.txid()) == Entry.txid(entry, 0))
+                {
+                    throw new NoSuchFileException("a listed object");
                 }
 
                 return entry;
@@ -251,6 +260,33 @@ class ArchivedFramesTest
         damagedTxid = -1;
         poll();
         assertRead(1, 20);
+    }
+
+    @Test
+    void shouldReportObjectThatIsListedButAlwaysMissing()
+    {
+        archive(0, 18);
+        keep(17, 20);
+        missingTxid = (from) -> 15;
+        connect(Map.of());
+
+        assertEquals(ReaderException.Code.DAMAGED, refusal());
+    }
+
+    @Test
+    void shouldContinueWhileTheWriterKeepsMergingObjects()
+    {
+        archive(0, 20);
+        keep(20, 20);
+        missingTxid = (from) -> from + 5;
+        connect(Map.of());
+        for (int i = 0; i < 200; i++)
+        {
+            frames.poll((frame) -> read.add(frame.txid()), 1);
+        }
+
+        assertRead(1, 20);
+        assertEquals(Stream.of(0, 3, 7, 11, 15).map((txid) -> MARKET + " " + txid).toList(), opened);
     }
 
     @Test
