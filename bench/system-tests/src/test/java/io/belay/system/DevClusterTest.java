@@ -1,6 +1,7 @@
 package io.belay.system;
 
 import io.belay.bench.build.Terminal;
+import io.belay.bench.process.Until;
 import io.belay.transport.Await;
 import io.belay.transport.UdpPorts;
 import org.junit.jupiter.api.AfterEach;
@@ -19,14 +20,9 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/**
- * Runs {@code belay dev} in a shell. {@code ManualExamplesTest} covers its failover and its libraries.
- * <p>
- * Classes run in the order of their names. In this package, this one runs long after those that start other clusters with a
- * session for each service. Beside them, a node gets a tenth of a core, and its coordinator keeps losing the leader.
- */
+/** Runs {@code belay dev} in a shell. {@code ManualExamplesTest} covers its failover and its libraries. */
 @Tag("slow")
-@Timeout(600)
+@Timeout(900)
 class DevClusterTest
 {
     private static final String APPEND = "echo hello | scripts/belay append --market BTC-USD";
@@ -60,7 +56,7 @@ class DevClusterTest
     {
         final Terminal.Result dev = terminal.run(
             "BELAY_FILES_COLD=$PWD/backup BELAY_DIR=$PWD/real scripts/belay dev 'my data'" + options + " & DEV=$!");
-        Await.until("belay dev is ready", () -> dev.output().contains("dev.log."), dev::outputAndDevLogs);
+        assertTrue(Until.holds(20, Terminal.TIMEOUT_NS, () -> dev.output().contains("dev.log.")), dev::outputAndDevLogs);
 
         return dev;
     }
@@ -97,8 +93,11 @@ class DevClusterTest
     }
 
     @Test
-    void shouldAcknowledgeFromTwoDisksAfterOneOfThreeNodesIsKilled() throws InterruptedException
+    void shouldAcknowledgeFromTwoDisksAfterOneOfThreeNodesIsKilled() throws IOException, InterruptedException
     {
+        // Linux may share the CPUs among sessions. In a session of its own, all threads of a node wait while the other tests use
+        // their share, and its coordinator keeps losing the leader. The other tests of 'belay dev' use the real setsid.
+        terminal.saveScript("bin/setsid", "exec \"$@\"");
         start(" --nodes 3 --port " + UdpPorts.free(60));
         assertRuns("scripts/belay dev kill alpha", 0, "BTC-USD: owner ");
         assertRuns("until " + APPEND + "; do :; done", 0, " w=2"); // A busy machine may cause another swap.

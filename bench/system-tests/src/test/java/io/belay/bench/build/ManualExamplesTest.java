@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link ManualPage} and {@link ShownOutput} describe the notation. A command must exit with status 0, unless it has the comment
  * {@code # exits with status N}. For a command that ends in {@code & NAME=$!}, the test waits until the output shown appears.
  */
-@Timeout(600)
+@Timeout(900)
 class ManualExamplesTest
 {
     private static final String TUTORIAL = "engine/docs/tutorial/";

@@ -30,7 +30,8 @@ import org.agrona.IoUtil;
  */
 public final class Terminal implements AutoCloseable
 {
-    static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(100);
+    /** {@code belay dev} starts four stages of JVMs one after the other, which can take two minutes beside other tests. */
+    public static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(4);
 
     private static final Pattern DIRECTORY_OR_PORT = Pattern.compile("(?:/tmp|/dev/shm)(?=/belay)|localhost:\\d+");
     private static final Pattern JOB_NOTICE = Pattern.compile("(?m)^bash: line \\d+: +\\d+ (Killed|Terminated).*\n");
@@ -116,7 +117,8 @@ public final class Terminal implements AutoCloseable
         Files.writeString(file, localise(content));
     }
 
-    private void saveScript(final String name, final String commands) throws IOException
+    /** Saves a shell script. One in {@code bin} replaces the program of that name. */
+    public void saveScript(final String name, final String commands) throws IOException
     {
         save(name, "#!/bin/sh\n" + commands + "\n");
         Files.setPosixFilePermissions(directory.resolve(name), PosixFilePermissions.fromString("rwx------"));
