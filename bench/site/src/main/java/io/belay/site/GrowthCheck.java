@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** Finds resources that do not level off. */
@@ -16,12 +16,16 @@ final class GrowthCheck
     private static final int SHORT_PERIOD_SECONDS = 180;
     private static final int SHORT_PERIOD_FACTOR = 4;
 
+    private record Amount(double time, long value)
+    {
+    }
+
     private GrowthCheck()
     {
     }
 
     /**
-     * Divides the healthy samples of a period into thirds. A resource grows if its median rises by more than its tolerance from
+     * Divides a period into thirds. A resource grows if the median of its healthy samples rises by more than its tolerance from
      * the first third to the last, with at least a quarter of that rise in each step. A warm-up or a single step does not count.
      * Nor does a rise within the range in which the resource also falls: a store has more descriptors with more shards.
      *
@@ -40,8 +44,9 @@ final class GrowthCheck
         final List<String> failures = new ArrayList<>();
         healthy.get(healthy.size() - 1).values().forEach((resource, last) -> last.keySet().forEach((name) ->
         {
-            final List<Long> amounts = healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).get(name))
-                .filter(Objects::nonNull).toList();
+            final List<Amount> amounts = amounts(
+                healthy.stream().filter((usage) -> usage.values().getOrDefault(resource, Map.of()).containsKey(name)).toList(),
+                (usage) -> usage.values().get(resource).get(name));
             final long tolerance = (long)factor * resource.tolerance;
             final long[] medians = medians(amounts);
             final long rise = medians[2] - medians[0];
@@ -64,19 +69,24 @@ final class GrowthCheck
         }
 
         final String service = " " + name.substring(name.indexOf(' ') + 1);
-        final long[] medians = medians(healthy.stream().map((usage) -> usage.values().getOrDefault(resource, Map.of()).entrySet()
+        final long[] medians = medians(amounts(healthy, (usage) -> usage.values().getOrDefault(resource, Map.of()).entrySet()
             .stream().filter((each) -> each.getKey().endsWith(service) && !name.equals(each.getKey()))
-            .mapToLong(Map.Entry::getValue).sum()).toList());
+            .mapToLong(Map.Entry::getValue).sum()));
 
         return Math.max(0, medians[0] - medians[2]);
     }
 
-    private static long[] medians(final List<Long> amounts)
+    private static List<Amount> amounts(final List<Usage> usages, final ToLongFunction<Usage> value)
+    {
+        return usages.stream().map((usage) -> new Amount(usage.time(), value.applyAsLong(usage))).toList();
+    }
+
+    private static long[] medians(final List<Amount> amounts)
     {
         return IntStream.range(0, PARTS).mapToLong((part) -> median(amounts, part, PARTS)).toArray();
     }
 
-    private static long largestFall(final List<Long> amounts)
+    private static long largestFall(final List<Amount> amounts)
     {
         long highest = 0;
         long fall = 0;
@@ -90,11 +100,22 @@ final class GrowthCheck
         return fall;
     }
 
-    private static long median(final List<Long> amounts, final int part, final int partCount)
+    /**
+     * The parts are equal in time, because the number of healthy samples depends on the events. A part without a sample takes the
+     * next one.
+     */
+    private static long median(final List<Amount> amounts, final int part, final int partCount)
     {
-        final int start = part * amounts.size() / partCount;
-        final int length = Math.max(1, amounts.size() / partCount);
+        final double first = amounts.get(0).time();
+        final double seconds = (amounts.get(amounts.size() - 1).time() - first) / partCount;
+        final int start = countBefore(amounts, first + part * seconds);
+        final int length = Math.max(1, countBefore(amounts, first + (part + 1) * seconds) - start);
 
-        return amounts.subList(start, start + length).stream().sorted().toList().get(length / 2);
+        return amounts.subList(start, start + length).stream().map(Amount::value).sorted().toList().get(length / 2);
+    }
+
+    private static int countBefore(final List<Amount> amounts, final double time)
+    {
+        return (int)amounts.stream().filter((amount) -> amount.time() < time).count();
     }
 }

@@ -59,6 +59,22 @@ class GrowthCheckTest
     }
 
     @Test
+    void shouldGiveTimesWithFewHealthySamplesTheSameWeight()
+    {
+        final long[] levels = {175, 172, 168, 165, 162, 160, 174, 176, 190};
+
+        assertEquals(List.of(), checkMostlyHealthyLate((time) -> levels[time / 10]));
+        assertEquals(1, checkMostlyHealthyLate((time) -> 160L + time / 4).size());
+    }
+
+    private static List<String> checkMostlyHealthyLate(final IntToLongFunction amount)
+    {
+        return GrowthCheck.growingResources(IntStream.range(0, 90).mapToObj((time) -> new Usage(5.0 * time,
+            time >= 50 || 0 == time % 25, Map.of(Usage.Resource.DESCRIPTORS, Map.of("alpha", amount.applyAsLong(time)))))
+            .toList(), true);
+    }
+
+    @Test
     void shouldFindTheDescriptorsThatThisProcessLeaks() throws IOException
     {
         final List<Usage> usages = new ArrayList<>();
