@@ -312,5 +312,6 @@ class ColdTierTest
 
         assertEquals(IntStream.rangeClosed(1, 20).mapToObj((txid) -> "txid=" + txid).toList(),
             read.out().lines().map((line) -> line.split(" ", -1)[2]).toList(), read::toString);
+        assertFalse(read.err().contains("node 'archive'"), read::toString);
     }
 }

@@ -232,16 +232,25 @@ public final class ReadCommand implements Callable<Integer>
         {
             final PrintWriter err = spec.commandLine().getErr();
             err.println(node.isEmpty() ? "belay: " + connectionLossMessage() + " (press Ctrl-C to stop)" :
-                "belay: continuing at node '" + node +
-                "'");
+                "belay: continuing " + (isArchive(node) ? "in the archive" : "at node '" + node + "'"));
             err.flush();
         }
 
         currentNode = node;
     }
 
+    private boolean isArchive(final String node)
+    {
+        return null != archive && "archive".equals(node); // See BelayReader.nodeName.
+    }
+
     private String connectionLossMessage()
     {
+        if (isArchive(currentNode))
+        {
+            return "left the archive; connecting to a node";
+        }
+
         return null == server ?
             "node '" + currentNode + "' has stopped; waiting for it, or for another node on the same media driver" :
             "no response from server " + server + " or its nodes; waiting for them";
