@@ -34,7 +34,7 @@ final class GrowthCheck
     static List<String> growingResources(final List<Usage> period, final boolean hasEvents)
     {
         final List<Usage> healthy = period.stream().filter(Usage::isHealthy).toList();
-        if (healthy.size() < PARTS)
+        if (healthy.size() < PARTS || (hasEvents && !coversMiddleThird(healthy)))
         {
             return List.of("the site was healthy too rarely to judge its resources");
         }
@@ -58,6 +58,15 @@ final class GrowthCheck
         }));
 
         return failures;
+    }
+
+    /** Events can keep the site unhealthy for that long, and a leak would then look like a single step. */
+    private static boolean coversMiddleThird(final List<Usage> usages)
+    {
+        final double first = usages.get(0).time();
+        final double third = (usages.get(usages.size() - 1).time() - first) / PARTS;
+
+        return usages.stream().anyMatch((usage) -> usage.time() >= first + third && usage.time() < first + 2 * third);
     }
 
     /** Returns by how much a service's descriptors have fallen on the other machines. They move with its markets and clients. */

@@ -42,6 +42,16 @@ class GrowthCheckTest
     }
 
     @Test
+    void shouldNotPassWithoutHealthySamplesInTheMiddleThird()
+    {
+        final List<Usage> leak = IntStream.range(0, 90).mapToObj((time) -> new Usage(5.0 * time, time < 20 || time >= 80,
+            Map.of(Usage.Resource.DESCRIPTORS, Map.of("alpha", (long)time)))).toList();
+
+        assertEquals(
+            List.of("the site was healthy too rarely to judge its resources"), GrowthCheck.growingResources(leak, true));
+    }
+
+    @Test
     void shouldAcceptAWarmUpASingleStepAndRetention()
     {
         assertEquals(List.of(), check(Usage.Resource.MEMORY, true, (time) -> 10L * Math.min(time, 40)));
