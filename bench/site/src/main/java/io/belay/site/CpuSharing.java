@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -51,18 +52,36 @@ final class CpuSharing
 
     private void adjust(final ProcessHandle process)
     {
-        // Until it has become a JVM, a process is the launcher, which still changes the priority.
-        if (!ages.containsKey(process) && process.info().command().orElse("").matches(".*/(java|prometheus)"))
+        if (!ages.containsKey(process))
         {
-            ages.put(process, 0);
-            final String command = process.info().commandLine().orElse("").replaceFirst(".*/belay\\.jar (\\w+).*", "$1");
-            setPriority(process.pid(), NICE_BY_COMMAND.getOrDefault(command, DEFAULT_NICE));
+            final ProcessHandle.Info info = process.info();
+            sessionNice(info.command().orElse(""), info.commandLine().orElse("")).ifPresent((nice) ->
+            {
+                ages.put(process, 0);
+                setPriority(process.pid(), nice);
+            });
         }
 
         if (ages.containsKey(process) && ages.merge(process, 1, Integer::sum) < START_SECONDS)
         {
             setTimerSlack(process.pid());
         }
+    }
+
+    /**
+     * Returns nothing if it is too early to tell. Until it has become a JVM, a process is the launcher, which still changes the
+     * priority. During the exec, Linux shows the new program before its command line.
+     */
+    static OptionalInt sessionNice(final String program, final String commandLine)
+    {
+        if (!program.matches(".*/(java|prometheus)") || commandLine.isEmpty())
+        {
+            return OptionalInt.empty();
+        }
+
+        final String command = commandLine.replaceFirst(".*/belay\\.jar (\\w+).*", "$1");
+
+        return OptionalInt.of(NICE_BY_COMMAND.getOrDefault(command, DEFAULT_NICE));
     }
 
     /** Each process of the test leads its own session and process group. */
