@@ -47,6 +47,8 @@ final class FollowerMarket implements FollowerSubscription
     /** The owner's epoch when the log was found to have diverged. */
     private long divergedEpoch;
     private long retryNs;
+    /** The time of the source's last response, or of the last entries that delayed the next one. */
+    private long sourceSeenNs;
     private long heartbeatCount;
     private long heartbeatNs;
     private String reportedProblem = "";
@@ -182,7 +184,7 @@ final class FollowerMarket implements FollowerSubscription
             resubscribe();
         }
         else if (FollowerState.FAILED == state ? nowNs - retryNs >= 0 :
-            NO_SOURCE != source && FollowerState.DIVERGED != state && nowNs - progress.responseNs() > timing.timeoutNs())
+            NO_SOURCE != source && FollowerState.DIVERGED != state && nowNs - sourceSeenNs > timing.timeoutNs())
         {
             market.sharedStateWriter.setIdle(ReplicaState.IDLE == market.state());
             resubscribe();
@@ -213,6 +215,7 @@ final class FollowerMarket implements FollowerSubscription
         {
             follow(ownerNodeId, response.epoch());
             progress.onResponse(response.committedPosition(), nowNs);
+            sourceSeenNs = nowNs;
             if (FollowerState.DIVERGED == progress.state() ? divergedEpoch != response.epoch() :
                 NO_SOURCE != source && fromSource != source)
             {
@@ -224,6 +227,13 @@ final class FollowerMarket implements FollowerSubscription
                 apply(response, nowNs);
             }
         }
+    }
+
+    /** A new subscription would discard the entries that are in flight, and its response would wait behind them as well. */
+    @Override
+    public void onResponsesDelayed(final long fromSource, final long nowNs)
+    {
+        sourceSeenNs = fromSource == source ? nowNs : sourceSeenNs;
     }
 
     private void onForeignOwner(final int ownerNodeId)

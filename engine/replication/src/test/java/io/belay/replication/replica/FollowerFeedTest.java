@@ -24,6 +24,7 @@ import io.belay.replication.internal.follower.FollowerReport;
 import io.belay.replication.internal.follower.FollowerTiming;
 import io.belay.replication.internal.followerfeed.FollowerFeedAgent;
 import io.belay.replication.log.SharedMarketStates;
+import io.belay.sbe.repair.FollowerState;
 import io.belay.sbe.wal.Claim;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
@@ -45,6 +46,8 @@ class FollowerFeedTest
     private static final FollowerTiming TIMING = new FollowerTiming(4 * STEP_NS, 80 * STEP_NS, 20 * STEP_NS);
     private static final int ROUNDS_MAX = 20;
     private static final int CYCLES = 500;
+    /** The stream buffers as many entries as a slow follower reads in several timeouts. */
+    private static final int LONG_BUFFER_LENGTH = 2 << 20;
 
     private final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
 
@@ -112,6 +115,94 @@ class FollowerFeedTest
         assertTrue(feed.follower.committedTxid() < 60_000, "the other market is still catching up");
         feed.catchUp();
         assertEquals(List.of(), feed.errors);
+    }
+
+    /** The follower reads one message per interval. The longer interval exceeds the timeout, as on a starved machine. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 90})
+    void shouldKeepTheSubscriptionsWhileResponsesWaitBehindEntries(final int stepsPerMessage)
+    {
+        final Feed feed = new Feed(LONG_BUFFER_LENGTH);
+        final ReplicaMarket idle = feed.addMarketWithOneFrame();
+        feed.pass(20);
+        feed.append(60_000);
+        feed.commit();
+        feed.messagesPerStep = 1;
+        feed.stepAfterPause(10); // Reads the response that precedes the entries, if there is one.
+
+        for (int i = 0; i < 40; i++)
+        {
+            final long txid = feed.follower.committedTxid();
+            feed.stepAfterPause(stepsPerMessage);
+
+            assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
+            assertEquals(FollowerState.FOLLOWING, stateOf(idle));
+            assertTrue(feed.follower.committedTxid() > txid, "message " + i + " was discarded");
+        }
+
+        feed.catchUp();
+    }
+
+    @Test
+    void shouldNoticeThatTheOwnerFallsSilentDuringACatchUp()
+    {
+        final Feed feed = new Feed(LONG_BUFFER_LENGTH);
+        feed.append(60_000);
+        feed.commit();
+        feed.messagesPerStep = 1;
+        feed.pass(50);
+        assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
+
+        feed.isReceiving = false;
+        feed.pass(85);
+
+        assertEquals(FollowerState.WAITING, stateOf(feed.follower));
+    }
+
+    @Test
+    void shouldNoticeThatTheOwnerHasLostOneMarketWhileItSendsAnother()
+    {
+        final Feed feed = new Feed();
+        final ReplicaMarket lost = feed.addMarketWithOneFrame();
+        feed.pass(20);
+        assertEquals(FollowerState.FOLLOWING, stateOf(lost));
+
+        feed.agent.setFollowers(lost.marketId, lost.sharedState, List.of());
+        for (int i = 0; i < 85; i++)
+        {
+            feed.append(1);
+            feed.commit();
+            feed.step();
+        }
+
+        assertEquals(FollowerState.WAITING, stateOf(lost));
+        assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
+    }
+
+    /** The owner sends a short message for each commit, and the follower's duty cycle includes an fsync. */
+    @Test
+    void shouldKeepUpWithManyCommitsPerFsync()
+    {
+        final Feed feed = new Feed(LONG_BUFFER_LENGTH);
+        feed.catchUp();
+        for (int cycle = 0; cycle < 20; cycle++)
+        {
+            for (int i = 0; i < 50; i++)
+            {
+                feed.append(1);
+                feed.commit();
+                feed.agent.doWork();
+            }
+
+            feed.step();
+        }
+
+        assertEquals(feed.owner.market.history.lastTxid(), feed.follower.committedTxid());
+    }
+
+    private static FollowerState stateOf(final ReplicaMarket market)
+    {
+        return market.sharedState.followerProgress().state();
     }
 
     @ParameterizedTest
@@ -198,24 +289,35 @@ class FollowerFeedTest
 
     private static final class Feed
     {
-        final MemoryStreams streams = new MemoryStreams();
+        final MemoryStreams streams;
         final List<Throwable> errors = new ArrayList<>();
         final TestReplica owner = new TestReplica();
-        final OutboundStream status = streams.outbound("status", 1);
-        final OutboundStream entries = streams.outbound("entries", 1);
+        final OutboundStream status;
+        final OutboundStream entries;
         final ReplicaCore core =
             new ReplicaCore(BETA, new HistorySink(), new SharedMarketStates(), new TestReplica.RecordedOutput(), errors::add);
         final ReplicaMarket follower = core.add(MARKET, "BTC-USD", ALPHA);
         final FollowerReport report = new FollowerReport(BETA, TIMING, 0);
         final FollowerFeedAgent agent;
         final FollowerClient client;
-        final InboundStream received = streams.inbound("entries", 1, SourceListener.NONE);
+        final InboundStream received;
         boolean isRunning = true;
         boolean isReceiving = true;
+        int messagesPerStep = Integer.MAX_VALUE;
+        int receivedInStep;
         long nowNs;
 
         Feed()
         {
+            this(MemoryStreams.BUFFER_LENGTH_DEFAULT);
+        }
+
+        Feed(final int bufferLength)
+        {
+            streams = new MemoryStreams(bufferLength, MemoryStreams.CLAIM_LENGTH_MAX_DEFAULT);
+            status = streams.outbound("status", 1);
+            entries = streams.outbound("entries", 1);
+            received = streams.inbound("entries", 1, SourceListener.NONE);
             owner.openLiveWithFrames(2);
             owner.market.sharedState.new OwnerAgentWriter().setOwned(true);
             commit();
@@ -272,12 +374,22 @@ class FollowerFeedTest
         void step()
         {
             nowNs += STEP_NS;
+            receivedInStep = 0;
             agent.doWork();
             if (isRunning)
             {
                 client.doWork();
                 core.endOfPoll();
             }
+        }
+
+        /** Runs the follower once, after the owner alone has run for some steps. */
+        void stepAfterPause(final int steps)
+        {
+            isRunning = false;
+            pass(steps - 1);
+            isRunning = true;
+            step();
         }
 
         void pass(final int steps)
@@ -303,7 +415,11 @@ class FollowerFeedTest
             @Override
             public int poll(final MessageHandler handler, final int countLimit)
             {
-                return isReceiving ? received.poll(handler, countLimit) : 0;
+                final int limit = isReceiving ? Math.min(countLimit, messagesPerStep - receivedInStep) : 0;
+                final int count = 0 == limit ? 0 : received.poll(handler, limit);
+                receivedInStep += count;
+
+                return count;
             }
 
             @Override

@@ -16,6 +16,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
@@ -40,6 +41,13 @@ public final class FollowerClient implements AutoCloseable
     private static final int MESSAGES_PER_INTERVAL = 2;
     /** A catch-up shares its fsyncs with the markets of which this node is a replica, and must not make them much longer. */
     private static final int POLL_LIMIT = 8;
+    /** Polling continues up to this many bytes, so that a follower whose fsyncs are slow keeps up with many short messages. */
+    private static final int BYTES_PER_CYCLE = 24 << 10;
+    /** A source's responses are overdue after this many status intervals. */
+    private static final int OVERDUE_INTERVALS = 2;
+    /** Every process of an owner is a new source. Beyond this number, all are forgotten, and the current ones return. */
+    private static final int SOURCES_MAX = 256;
+    private static final long NEVER = Long.MIN_VALUE;
 
     private final int nodeId;
     private final long statusIntervalNs;
@@ -49,6 +57,8 @@ public final class FollowerClient implements AutoCloseable
     private final List<OutboundStream> peers = new ArrayList<>();
     private final List<FollowerSubscription> subscriptions = new ArrayList<>();
     private final Long2ObjectHashMap<FollowerSubscription> byMarketId = new Long2ObjectHashMap<>();
+    /** By source, the time of its last response, or at which its responses were last found to be delayed. */
+    private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -58,6 +68,7 @@ public final class FollowerClient implements AutoCloseable
     private int nextIndex;
     private long nextStatusNs;
     private long nowNs;
+    private int receivedBytes;
 
     /** Takes ownership of the stream. */
     public FollowerClient(
@@ -102,7 +113,7 @@ public final class FollowerClient implements AutoCloseable
     public int doWork()
     {
         nowNs = clock.nanoTime();
-        final int count = inbound.poll(onMessage, POLL_LIMIT);
+        final int count = poll();
         if (nowNs - nextStatusNs >= 0)
         {
             nextStatusNs = nowNs + statusIntervalNs;
@@ -114,6 +125,21 @@ public final class FollowerClient implements AutoCloseable
         }
 
         return count;
+    }
+
+    private int poll()
+    {
+        receivedBytes = 0;
+        int total = 0;
+        int count;
+        do
+        {
+            count = inbound.poll(onMessage, POLL_LIMIT);
+            total += count;
+        }
+        while (count > 0 && receivedBytes < BYTES_PER_CYCLE);
+
+        return total;
     }
 
     /** Covers the markets in rotation. A status that meets back pressure is dropped, because the next one replaces it. */
@@ -136,9 +162,11 @@ public final class FollowerClient implements AutoCloseable
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
         final long source = Long.MIN_VALUE | Integer.toUnsignedLong(sourceId);
+        receivedBytes += Math.max(1, length);
         final boolean isValid = Defect.NONE == MessageGuard.check(buffer, offset, length);
         if (isValid && FollowerEntriesDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
+            checkForDelayedResponses(source);
             onEntries(source, buffer, offset + ENTRIES_OFFSET, offset + length);
         }
         else if (isValid && FollowerResponseDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
@@ -155,6 +183,12 @@ public final class FollowerClient implements AutoCloseable
 
     private void onResponse(final long source, final FollowerResponseDecoder received)
     {
+        if (respondedNs.size() > SOURCES_MAX)
+        {
+            respondedNs.clear();
+        }
+
+        respondedNs.put(source, nowNs);
         final int ownerNodeId = received.fromNodeId();
         for (final FollowerResponseDecoder.MarketsDecoder market : received.markets())
         {
@@ -162,6 +196,20 @@ public final class FollowerClient implements AutoCloseable
             if (null != subscription)
             {
                 subscription.onResponse(source, ownerNodeId, market, nowNs);
+            }
+        }
+    }
+
+    /** An owner fills the whole stream with a catch-up at once. A slow link or disk may need several timeouts to empty it. */
+    private void checkForDelayedResponses(final long source)
+    {
+        final long lastNs = respondedNs.get(source);
+        if (NEVER != lastNs && nowNs - lastNs >= OVERDUE_INTERVALS * statusIntervalNs)
+        {
+            respondedNs.put(source, nowNs);
+            for (int i = 0; i < subscriptions.size(); i++)
+            {
+                subscriptions.get(i).onResponsesDelayed(source, nowNs);
             }
         }
     }
