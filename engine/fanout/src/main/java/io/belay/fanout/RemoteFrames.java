@@ -102,6 +102,7 @@ public final class RemoteFrames
     private long session;
     private long sessionNs;
     private long lastReceivedNs;
+    private long fragmentCount;
     private long heartbeatNs;
     private long positionReportNs;
     private long refusalDeadlineNs;
@@ -226,7 +227,7 @@ public final class RemoteFrames
         }
 
         // Read the clock again, since the handler may have been slow.
-        lastReceivedNs = hasReceived ? clock.nanoTime() : lastReceivedNs;
+        lastReceivedNs = hasReceived || hasReceivedFragments() ? clock.nanoTime() : lastReceivedNs;
         if (null != end)
         {
             final ReaderException ended = end;
@@ -238,6 +239,15 @@ public final class RemoteFrames
         sendDueMessages(clock.nanoTime());
 
         return (int)(frameCount - before);
+    }
+
+    /** A long frame may take more than the timeout on a slow link, and a new session would send it again from its beginning. */
+    private boolean hasReceivedFragments()
+    {
+        final long previous = fragmentCount;
+        fragmentCount = isStarted ? server.replies().fragmentCount(source) : 0;
+
+        return fragmentCount > previous;
     }
 
     private void sendDueMessages(final long nowNs)

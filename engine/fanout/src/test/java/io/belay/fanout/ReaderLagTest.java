@@ -14,6 +14,7 @@ import io.belay.journal.tools.WalEntries;
 import io.belay.sbe.reader.ReadPlacesDecoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
+import io.belay.transport.MessageHandler;
 import io.belay.transport.OutboundStream;
 import io.belay.transport.ServerConnection;
 import io.belay.transport.SourceListener;
@@ -139,6 +140,59 @@ class ReaderLagTest
         nowNs += RemoteFrames.SERVER_TIMEOUT_NS + 1;
         reader.poll((frame) -> { }, 100);
         assertUnknown();
+    }
+
+    @Test
+    void shouldKeepItsSessionWhileALongFrameArrives()
+    {
+        final SlowLink link = new SlowLink();
+        reader = new RemoteFrames(new BelayReader.Context(),
+            List.of(new ServerConnection(network.outbound(SERVER, 1), link, READER)), () -> nowNs, () -> nextSession++);
+        run(5, 100);
+        final long session = nextSession;
+        append(1);
+
+        link.isInAMessage = true;
+        run(300, 100);
+        assertUnknown();
+        link.isInAMessage = false;
+        run(5, 100);
+
+        assertEquals(1, deliveredCount);
+        assertEquals(session, nextSession, "the reader has started another session");
+    }
+
+    /** Delivers only fragments while it is in a message. */
+    private final class SlowLink implements InboundStream
+    {
+        private boolean isInAMessage;
+        private long fragmentCount;
+
+        @Override
+        public int poll(final MessageHandler handler, final int countLimit)
+        {
+            fragmentCount += isInAMessage ? 1 : 0;
+
+            return isInAMessage ? 0 : replies.poll(handler, countLimit);
+        }
+
+        @Override
+        public long fragmentCount(final int sourceId)
+        {
+            return sourceId == toReader.sourceId() ? fragmentCount : 0;
+        }
+
+        @Override
+        public int sourceCount()
+        {
+            return replies.sourceCount();
+        }
+
+        @Override
+        public void close()
+        {
+            replies.close();
+        }
     }
 
     @Test

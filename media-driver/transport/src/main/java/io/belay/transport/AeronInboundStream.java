@@ -205,6 +205,12 @@ final class AeronInboundStream implements InboundStream
     }
 
     @Override
+    public long fragmentCount(final int id)
+    {
+        return events.fragmentCount(id);
+    }
+
+    @Override
     public void close()
     {
         subscription.close();
@@ -243,7 +249,7 @@ final class AeronInboundStream implements InboundStream
             sourceId = events.onFragment(known);
             if (UNFRAGMENTED != (header.flags() & UNFRAGMENTED))
             {
-                return assembler.onFragment(known.assembly, buffer, offset, length, header);
+                return assemble(known, buffer, offset, length, header);
             }
         }
         catch (final RuntimeException | Error ex)
@@ -260,6 +266,18 @@ final class AeronInboundStream implements InboundStream
         messageCopy.putBytes(0, buffer, offset, length);
 
         return onMessage(messageCopy, 0, length, header);
+    }
+
+    private ControlledFragmentHandler.Action assemble(
+        final SourceEvents.KnownImage known, final DirectBuffer buffer, final int offset, final int length, final Header header)
+    {
+        final ControlledFragmentHandler.Action action = assembler.onFragment(known.assembly, buffer, offset, length, header);
+        if (ControlledFragmentHandler.Action.ABORT != action)
+        {
+            known.countFragment();
+        }
+
+        return action;
     }
 
     /**

@@ -26,6 +26,18 @@ public interface InboundStream extends AutoCloseable
      */
     int sourceCount();
 
+    /**
+     * Returns how many fragments of long messages have been polled from a source. A change shows that the source is sending,
+     * although its next message may take long to arrive on a slow link.
+     *
+     * @param sourceId the id with which the source's messages are delivered.
+     * @return 0 if the source is unknown, or if this stream delivers messages in one piece.
+     */
+    default long fragmentCount(final int sourceId)
+    {
+        return 0;
+    }
+
     /** Closes the stream. Messages that have not been polled are discarded. */
     @Override
     void close();

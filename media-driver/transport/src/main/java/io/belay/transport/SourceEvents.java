@@ -45,6 +45,11 @@ final class SourceEvents
             lifetime = PublicationLifetime.of(image.termBufferLength());
         }
 
+        void countFragment()
+        {
+            source.fragmentCount++;
+        }
+
         private boolean isReplaced()
         {
             return hasSuccessor && lifetime.isConsumed(image.position());
@@ -55,6 +60,7 @@ final class SourceEvents
     {
         private final int id;
         private boolean isReported;
+        private long fragmentCount;
 
         Source(final int id)
         {
@@ -87,6 +93,20 @@ final class SourceEvents
         }
 
         return null;
+    }
+
+    /** See {@link InboundStream#fragmentCount}. */
+    long fragmentCount(final int sourceId)
+    {
+        for (final KnownImage candidate : known)
+        {
+            if (candidate.source.isReported && candidate.source.id == sourceId)
+            {
+                return candidate.source.fragmentCount;
+            }
+        }
+
+        return 0;
     }
 
     /**

@@ -338,6 +338,25 @@ class AeronStreamsTest
     }
 
     @Test
+    void shouldCountTheFragmentsOfAMessageThatHasNotBeenDelivered()
+    {
+        final OutboundStream out = streams.outbound(IPC, 1);
+        final InboundStream in = connected(out, IPC, 1);
+        send(out, 1, 5000);
+        final MessageHandler declining = (buffer, offset, length, sourceId) -> false;
+
+        assertEquals(0, in.poll(declining, 1));
+        final long count = in.fragmentCount(out.sourceId());
+        assertTrue(count > 0);
+        assertEquals(0, in.fragmentCount(out.sourceId() + 1));
+
+        assertEquals(0, in.poll(declining, 1));
+        assertEquals(count, in.fragmentCount(out.sourceId()), "nothing more has arrived");
+        assertEquals(1, in.poll(recorder, 1));
+        assertEquals(count + 1, in.fragmentCount(out.sourceId()));
+    }
+
+    @Test
     void shouldNeverReportBackPressureWhenATermEnds()
     {
         final ExclusivePublication publication = streams.aeron().addExclusivePublication(IPC, 1);
