@@ -232,7 +232,8 @@ final class SimFencingScript
         enableFencing();
         final SimClient operator = script.addReadyClient(delta);
         alpha.pause(2 * SimNode.HEARTBEAT_NS);
-        checkRefused(operator, "node 'n1' owns the market and is running, and this node is only a follower");
+        // The owner wakes after the request's timeout. Its refusal and its status arrive in either order, and both suffice.
+        checkRefused(operator, "node 'n1' (owns the market and is running, and this node is only a follower|responds)");
 
         world.kill(alpha);
         beta.pauseJournal(SimNode.REPLICA_TIMEOUT_NS);
@@ -274,11 +275,11 @@ final class SimFencingScript
         Property.FOLLOWS.check(!isDiverged(beta), () -> beta + " does not follow");
     }
 
-    private void checkRefused(final SimClient operator, final String reason)
+    private void checkRefused(final SimClient operator, final String reasonPattern)
     {
         operator.command(Command.PROMOTE, market, operator.node, true);
         script.settle();
-        Property.FENCED.check(operator.lastCommandReply.startsWith("REFUSED") && operator.lastCommandReply.contains(reason),
+        Property.FENCED.check(operator.lastCommandReply.matches("REFUSED.*" + reasonPattern + ".*"),
             () -> "a follower is promoted beside a replica: " + operator.lastCommandReply);
     }
 

@@ -61,7 +61,11 @@ final class FollowerProgressGauge
             state = State.OWNER_SILENT;
         }
 
-        if (State.FOLLOWING == state)
+        if (State.FOLLOWING == state && progress.isResponseOutdated())
+        {
+            state = State.BEHIND;
+        }
+        else if (State.FOLLOWING == state)
         {
             caughtUp.sample(position, progress.ownerCommittedPosition(), nowNs);
             state = !caughtUp.isKnown() || caughtUp.ageNs(nowNs) > BEHIND_NS ? State.BEHIND : state;
@@ -70,7 +74,7 @@ final class FollowerProgressGauge
 
     private boolean isLagKnown()
     {
-        return State.FOLLOWING == state || State.BEHIND == state;
+        return (State.FOLLOWING == state || State.BEHIND == state) && !progress.isResponseOutdated();
     }
 
     void write(final MarketTable.Row row, final int nodeId, final long txid)

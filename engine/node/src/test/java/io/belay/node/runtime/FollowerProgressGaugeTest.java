@@ -59,6 +59,16 @@ class FollowerProgressGaugeTest
     }
 
     @Test
+    void shouldShowNoLagOfZeroWhileResponsesWaitBehindEntries()
+    {
+        assertEquals("FOLLOWING 0 0", afterResponse(0, 5, 5));
+        progress.onResponseOutdated();
+
+        assertEquals("BEHIND -1 -1", sample(3_000, 500));
+        assertEquals("BEHIND 8400 0", afterResponse(3_000, 9_000, 600));
+    }
+
+    @Test
     void shouldFollowOnceItIsCurrentWithAShorterLog()
     {
         assertEquals("BEHIND 1000 0", afterResponse(0, 1_000, 0));

@@ -174,6 +174,11 @@ final class FollowerMarket implements FollowerSubscription
             resubscribe();
         }
 
+        if (NO_SOURCE != source && nowNs - progress.responseNs() > timing.timeoutNs())
+        {
+            progress.onResponseOutdated();
+        }
+
         final FollowerState state = progress.state();
         if (log.hasFailed() || !hasRoom.getAsBoolean())
         {

@@ -130,17 +130,33 @@ class FollowerFeedTest
         feed.messagesPerStep = 1;
         feed.stepAfterPause(10); // Reads the response that precedes the entries, if there is one.
 
-        for (int i = 0; i < 40; i++)
+        int withoutEntries = 0;
+        for (int i = 0; feed.follower.committedTxid() < 60_000; i++)
         {
             final long txid = feed.follower.committedTxid();
             feed.stepAfterPause(stepsPerMessage);
 
             assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
             assertEquals(FollowerState.FOLLOWING, stateOf(idle));
-            assertTrue(feed.follower.committedTxid() > txid, "message " + i + " was discarded");
+            withoutEntries += feed.follower.committedTxid() > txid ? 0 : 1;
+            assertTrue(withoutEntries <= i / 2, "entries were discarded or repeated; every other message may be a response");
+        }
+    }
+
+    @Test
+    void shouldKeepTheSubscriptionButNotTheLagWhileALongMessageArrives()
+    {
+        final Feed feed = new Feed();
+        feed.catchUp();
+        feed.isReceiving = false;
+        for (int i = 0; i < CYCLES; i++)
+        {
+            feed.fragmentCount++;
+            feed.step();
         }
 
-        feed.catchUp();
+        assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
+        assertTrue(feed.follower.sharedState.followerProgress().isResponseOutdated());
     }
 
     @Test
@@ -154,7 +170,7 @@ class FollowerFeedTest
         assertEquals(FollowerState.FOLLOWING, stateOf(feed.follower));
 
         feed.isReceiving = false;
-        feed.pass(85);
+        feed.pass(80 + 2 * 4); // The timeout, and two status intervals.
 
         assertEquals(FollowerState.WAITING, stateOf(feed.follower));
     }
@@ -305,6 +321,7 @@ class FollowerFeedTest
         boolean isReceiving = true;
         int messagesPerStep = Integer.MAX_VALUE;
         int receivedInStep;
+        long fragmentCount;
         long nowNs;
 
         Feed()
@@ -420,6 +437,12 @@ class FollowerFeedTest
                 receivedInStep += count;
 
                 return count;
+            }
+
+            @Override
+            public long fragmentCount(final int sourceId)
+            {
+                return sourceId == entries.sourceId() ? fragmentCount : 0;
             }
 
             @Override

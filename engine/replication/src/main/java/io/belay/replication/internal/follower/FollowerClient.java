@@ -16,7 +16,6 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
@@ -43,22 +42,16 @@ public final class FollowerClient implements AutoCloseable
     private static final int POLL_LIMIT = 8;
     /** Polling continues up to this many bytes, so that a follower whose fsyncs are slow keeps up with many short messages. */
     private static final int BYTES_PER_CYCLE = 24 << 10;
-    /** A source's responses are overdue after this many status intervals. */
-    private static final int OVERDUE_INTERVALS = 2;
-    /** Every process of an owner is a new source. Beyond this number, all are forgotten, and the current ones return. */
-    private static final int SOURCES_MAX = 256;
-    private static final long NEVER = Long.MIN_VALUE;
 
     private final int nodeId;
     private final long statusIntervalNs;
     private final NanoClock clock;
     private final ErrorHandler errorHandler;
     private final InboundStream inbound;
+    private final ResponseDelays delays;
     private final List<OutboundStream> peers = new ArrayList<>();
     private final List<FollowerSubscription> subscriptions = new ArrayList<>();
     private final Long2ObjectHashMap<FollowerSubscription> byMarketId = new Long2ObjectHashMap<>();
-    /** By source, the time of its last response, or at which its responses were last found to be delayed. */
-    private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
     private final ExpandableArrayBuffer staging = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -82,6 +75,7 @@ public final class FollowerClient implements AutoCloseable
         this.inbound = inbound;
         this.clock = clock;
         this.errorHandler = errorHandler;
+        delays = new ResponseDelays(timing, inbound);
         statusIntervalNs = timing.statusIntervalNs();
         nextStatusNs = clock.nanoTime();
     }
@@ -117,6 +111,7 @@ public final class FollowerClient implements AutoCloseable
         if (nowNs - nextStatusNs >= 0)
         {
             nextStatusNs = nowNs + statusIntervalNs;
+            delays.report(subscriptions, nowNs);
             int remaining = Math.min(subscriptions.size(), MESSAGES_PER_INTERVAL * MARKETS_PER_MESSAGE);
             for (; remaining > 0; remaining -= MARKETS_PER_MESSAGE)
             {
@@ -159,18 +154,25 @@ public final class FollowerClient implements AutoCloseable
         }
     }
 
+    /** Returns the id by which the subscriptions know a source, which is never 0. */
+    static long sourceOf(final int sourceId)
+    {
+        return Long.MIN_VALUE | Integer.toUnsignedLong(sourceId);
+    }
+
     private boolean onMessage(final DirectBuffer buffer, final int offset, final int length, final int sourceId)
     {
-        final long source = Long.MIN_VALUE | Integer.toUnsignedLong(sourceId);
+        final long source = sourceOf(sourceId);
         receivedBytes += Math.max(1, length);
         final boolean isValid = Defect.NONE == MessageGuard.check(buffer, offset, length);
         if (isValid && FollowerEntriesDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
-            checkForDelayedResponses(source);
+            delays.onEntries(sourceId);
             onEntries(source, buffer, offset + ENTRIES_OFFSET, offset + length);
         }
         else if (isValid && FollowerResponseDecoder.TEMPLATE_ID == Entry.templateId(buffer, offset))
         {
+            delays.onResponse(sourceId, nowNs);
             onResponse(source, response.wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
         else
@@ -183,12 +185,6 @@ public final class FollowerClient implements AutoCloseable
 
     private void onResponse(final long source, final FollowerResponseDecoder received)
     {
-        if (respondedNs.size() > SOURCES_MAX)
-        {
-            respondedNs.clear();
-        }
-
-        respondedNs.put(source, nowNs);
         final int ownerNodeId = received.fromNodeId();
         for (final FollowerResponseDecoder.MarketsDecoder market : received.markets())
         {
@@ -196,20 +192,6 @@ public final class FollowerClient implements AutoCloseable
             if (null != subscription)
             {
                 subscription.onResponse(source, ownerNodeId, market, nowNs);
-            }
-        }
-    }
-
-    /** An owner fills the whole stream with a catch-up at once. A slow link or disk may need several timeouts to empty it. */
-    private void checkForDelayedResponses(final long source)
-    {
-        final long lastNs = respondedNs.get(source);
-        if (NEVER != lastNs && nowNs - lastNs >= OVERDUE_INTERVALS * statusIntervalNs)
-        {
-            respondedNs.put(source, nowNs);
-            for (int i = 0; i < subscriptions.size(); i++)
-            {
-                subscriptions.get(i).onResponsesDelayed(source, nowNs);
             }
         }
     }

@@ -18,6 +18,7 @@ public final class FollowerProgress
     private volatile boolean isFollower;
     private volatile long ownerCommittedPosition;
     private volatile long responseNs;
+    private volatile boolean isResponseOutdated;
     private volatile boolean hasSeenForeignOwner;
 
     /** Returns {@code WAITING} if this node is not a follower, or if no owner has responded recently. */
@@ -48,6 +49,17 @@ public final class FollowerProgress
     public long responseNs()
     {
         return responseNs;
+    }
+
+    /** Returns whether the last response is too old to tell what the owner has committed, although entries may still arrive. */
+    public boolean isResponseOutdated()
+    {
+        return isResponseOutdated;
+    }
+
+    public void onResponseOutdated()
+    {
+        isResponseOutdated = true;
     }
 
     /** Lets a node that {@link #isDiverged} discard the entries that its owner lacks, until {@link #endLossAcceptance}. */
@@ -144,6 +156,7 @@ public final class FollowerProgress
     {
         responseNs = nowNs;
         ownerCommittedPosition = committedPosition;
+        isResponseOutdated = false;
         isFollower = true;
         hasSeenForeignOwner = false;
     }

@@ -27,6 +27,8 @@ final class FollowerFeed implements AutoCloseable
     private static final int BACKLOG_RATIO_MAX = 4;
     /** Reading this many more entries costs less than another scan. */
     private static final int SHORT_BACKLOG = 1024;
+    /** For this long after a status, a full stream explains the follower's silence: it is busy with what was sent. */
+    private static final long BUSY_NS_MAX = 60_000_000_000L;
 
     final int nodeId;
 
@@ -40,8 +42,9 @@ final class FollowerFeed implements AutoCloseable
     /** Each one began nearer to the end of the journal than those before it. */
     private final List<FeedScan> catchUps = new ArrayList<>();
     private boolean hasWaitingMarkets;
-    /** The time at which a market was last found to be streaming. */
+    /** The time at which a market was last found to be streaming, or the follower to be busy. */
     private long activeNs;
+    private long statusNs;
     /** The time of the last status, or of the last sample of the lag in place of one. */
     private long sampledNs;
 
@@ -90,6 +93,7 @@ final class FollowerFeed implements AutoCloseable
 
     void onStatus(final FollowerStatusDecoder status, final long nowNs)
     {
+        statusNs = nowNs;
         sampledNs = nowNs;
         for (final FollowerStatusDecoder.MarketsDecoder element : status.markets())
         {
@@ -120,6 +124,9 @@ final class FollowerFeed implements AutoCloseable
     boolean doWork(final long nowNs)
     {
         sampleLagIfSilent(nowNs);
+        // Renewed subscriptions would send again what the stream still holds.
+        final boolean isFull = publisher.isBackPressured() || !awaitingResponse.isEmpty();
+        activeNs = isFull && nowNs - statusNs < BUSY_NS_MAX ? nowNs : activeNs;
         if (live.isOpen() && nowNs - activeNs > context.timing().timeoutNs())
         {
             markets.forEach(MarketFeed::end);
