@@ -34,48 +34,50 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-12-29T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <aeron.version>1.51.0</aeron.version>
     <!-- aeron-all embeds exactly this Agrona, byte for byte; AgronaCopiesTest fails when the two ever differ. -->
     <agrona.version>2.4.1</agrona.version>
     <sbe.version>1.38.1</sbe.version>
     <chronicle-queue.version>2026.4</chronicle-queue.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <!-- Chronicle asks for older versions of these two libraries. -->
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <jna.version>5.19.1</jna.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <gson.version>2.15.0</gson.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <xz.version>1.12</xz.version>
+    <xz.version>1.13</xz.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.1</archunit.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <!-- Later versions do not publish the jar with dependencies, which the tests run as a process. -->
+    <s3proxy.version>4.1.1</s3proxy.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <!-- 0.6.0 needs libraries that are not on Maven Central. -->
     <exchange-core.version>0.5.3</exchange-core.version>
-    <kubernetes-model.version>7.3.1</kubernetes-model.version>
+    <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <!-- The version that the Kubernetes model uses. -->
-    <jackson.version>2.19.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <!-- The linearizability checker in the tests of bench/crash, and the libraries that it needs. -->
-    <opensearch.version>2.19.6</opensearch.version>
-    <lucene.version>9.12.3</lucene.version>
-    <log4j.version>2.25.4</log4j.version>
-    <errorprone.version>2.42.0</errorprone.version>
+    <opensearch.version>3.10.1</opensearch.version>
+    <lucene.version>10.6.1</lucene.version>
+    <log4j.version>2.26.1</log4j.version>
+    <errorprone.version>2.54.0</errorprone.version>
 
-    <belay.lint>-Xlint:all,-processing,-classfile</belay.lint>
+    <belay.lint>-Xlint:all,-processing,-classfile,-this-escape</belay.lint>
     <!-- The files that Checkstyle checks, and a regular expression for those that Error Prone does not. -->
     <lint.included>**/*.java</lint.included>
     <lint.excluded>none</lint.excluded>
     <errorprone.options>-Xep:MissingSummary:OFF</errorprone.options>
     <belay.jvm.opens>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</belay.jvm.opens>
-    <belay.jvm.extra/>
+    <belay.jvm.extra>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</belay.jvm.extra>
     <!-- The module name of a library that 'scripts/belay client' installs. It is the name that Java derives from the jar's file
          name, because modular applications of 0.3.0 require that one. -->
     <belay.module/>
@@ -449,7 +451,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -528,7 +530,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- Older versions report nothing if an assumption fails in @BeforeAll. -->
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <forkCount>${belay.test.processes}</forkCount>
           <runOrder>alphabetical</runOrder>
@@ -567,7 +569,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.3</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>refuse</id>
@@ -577,10 +579,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <bannedDependencies>
                   <searchTransitive>true</searchTransitive>
@@ -620,7 +622,7 @@
               <dependency>
                 <groupId>org.codehaus.plexus</groupId>
                 <artifactId>plexus-compiler-javac-errorprone</artifactId>
-                <version>2.15.0</version>
+                <version>2.16.2</version>
               </dependency>
               <dependency>
                 <groupId>com.google.errorprone</groupId>
@@ -640,6 +642,8 @@
                 <arg>-Xep:DefaultLocale:ERROR</arg>
                 <arg>-Xep:StringCaseLocaleUsage:ERROR</arg>
                 <arg>-Xep:DefaultCharset:ERROR</arg>
+                <!-- A matter of style. A switch on a pattern would also link classes at its first use, on the hot path. -->
+                <arg>-Xep:IfChainToSwitch:OFF</arg>
                 <!-- These checks take a tenth of the linting time, and apply only to libraries that Belay does not use: Android,
                      AutoValue, Flogger, Guava, javac, Joda-Time, JUnit 3, Mockito, Protocol Buffers, RxJava and Truth. -->
                 <arg>-Xep:ASTHelpersSuggestions:OFF</arg> <arg>-Xep:AutoValueSubclassLeaked:OFF</arg>
@@ -672,7 +676,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -685,7 +689,7 @@
             <!-- Selects the API types and their packages for the Javadoc, and deletes the pages of earlier builds. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <phase>prepare-package</phase>
@@ -715,7 +719,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
+            <version>3.12.0</version>
             <executions>
               <execution>
                 <goals>
@@ -730,7 +734,7 @@
               <!-- Uses the class path, although the jars have module names. -->
               <legacyMode>true</legacyMode>
               <additionalDependencies>
-                <!-- Supplies the internal types. If they are on the source path, the javadoc of JDK 17 fails on some records. -->
+                <!-- Supplies the internal types. If they are on the source path, javadoc may fail on some records. -->
                 <additionalDependency>
                   <groupId>${project.groupId}</groupId>
                   <artifactId>${project.artifactId}</artifactId>
@@ -761,24 +765,6 @@
         <module>bench/system-tests</module>
         <module>bench/architecture</module>
       </modules>
-    </profile>
-    <profile>
-      <id>jdk-21-lint</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <belay.lint>-Xlint:all,-processing,-classfile,-this-escape,-options</belay.lint>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk-24-run</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <belay.jvm.extra>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</belay.jvm.extra>
-      </properties>
     </profile>
   </profiles>
 </project>

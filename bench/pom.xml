@@ -107,7 +107,6 @@
             </goals>
             <configuration>
               <includeArtifactIds>HdrHistogram</includeArtifactIds>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib/bench</outputDirectory>
             </configuration>
           </execution>

@@ -1,7 +1,7 @@
 # Functions that find Java and launch a jar. This file is sourced, not executed, and is also part of an installed Belay, so it
 # must not depend on other files in this directory. Messages go to stderr, because stdout belongs to the command.
 
-JAVA_RELEASE_MIN=17
+JAVA_RELEASE_MIN=25
 EXIT_PRECONDITION=6
 CRASH_REPORTS_KEPT=20
 CLASS_ARCHIVE= # See class-archive.sh.
@@ -17,13 +17,13 @@ fail()
     exit "$EXIT_PRECONDITION"
 }
 
-# File names, sources and output are UTF-8. Java 17 takes its encoding from the locale, which is C on a minimal system.
+# File names, sources and output are UTF-8. Java takes the encoding of file names from the locale, which is C on a minimal system.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
     *[Uu][Tt][Ff]-8 | *[Uu][Tt][Ff]8) ;;
     *) export LC_ALL=C.UTF-8 ;;
 esac
 
-# Prints the major version of a java binary, such as 17 or 25, or nothing if it cannot be determined.
+# Prints the major version of a java binary, such as 25, or nothing if it cannot be determined.
 java_release()
 {
     RELEASE_FILE=$(dirname "$(dirname "$(readlink -f "$1")")")/release
@@ -114,7 +114,6 @@ is_demo_of_feature()
 #   Tier4...        With many small files, C2 would use 40 % of the CPU time of 'files add'. It still compiles SHA-256 for large
 #                   files.
 #   UseDynamicN...  Off: all compiler threads exist from the start, so belay.compiler.priority applies to exactly the C2 threads.
-#   GuaranteedS...  No periodic safepoints, as in later JDKs: each one could wait for a compiler thread at idle priority.
 #   Per...TrapLimit C2 also compiles branches that have not run yet. Otherwise each rare event, such as a new file or a failover,
 #                   deoptimises the duty cycle, which then runs slowly for seconds.
 #   OmitStackTr...  Off: with those limits, even the first exception in compiled code would have no stack trace.
@@ -123,15 +122,12 @@ is_demo_of_feature()
 #   ...disabledSch. Empty: Java otherwise refuses to send the password in HTTPS_PROXY to the proxy.
 #   sbe.enable...   Off: the codecs would check the order of every field access, which finds programming errors in tests.
 # Agrona's bounds checks stay on: lengths in frames come from other machines, and the cost of the checks is not measurable.
-# Opens and exports are in the jar's manifest. The unsafe memory access flag cannot go there, and Java before 23 rejects it.
+# Opens and exports are in the jar's manifest. The unsafe memory access flag cannot go there.
 launch()
 {
     LAUNCHED=$1
     shift
-    UNSAFE_MEMORY=
-    [ "$(java_release "$JAVA")" -lt 23 ] || UNSAFE_MEMORY=--sun-misc-unsafe-memory-access=allow
-
-    COMPILERS="-XX:-UseDynamicNumberOfCompilerThreads -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0"
+    COMPILERS="-XX:-UseDynamicNumberOfCompilerThreads -XX:+UnlockDiagnosticVMOptions"
     COMPILERS="$COMPILERS -XX:PerMethodTrapLimit=0 -XX:PerBytecodeTrapLimit=0 -XX:-OmitStackTraceInFastThrow"
     HEAP=-Xms256m
     YOUNG=-Xmn8m
@@ -174,8 +170,8 @@ launch()
 
     # The user's flags are unquoted so that they are split into words, and come last so that they override the defaults.
     # shellcheck disable=SC2086
-    exec $NICE "$JAVA" $UNSAFE_MEMORY ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
-        ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off'} \
+    exec $NICE "$JAVA" --sun-misc-unsafe-memory-access=allow ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
+        ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off'} \
         -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         -Dsbe.enable.precedence.checks=false ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"

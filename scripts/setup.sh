@@ -4,8 +4,8 @@
 . "$ROOT/scripts/launch.sh"
 . "$ROOT/scripts/modules.sh"
 
-MAVEN_VERSION=3.9.16
-MAVEN_SHA256=5af3b743dd8b876b5c45da33b676251e5f1687712644abb4ee519ca56e1d89ce
+MAVEN_VERSION=3.10.3
+MAVEN_SHA256=2de8fb0ea3128cf57d070602a2aa05821647943e1e09bd36f29eb1f7b2bd935d
 DOWNLOADED_MAVEN=${MAVEN_USER_HOME:-${HOME:-$ROOT/target}/.m2}/wrapper/belay/apache-maven-$MAVEN_VERSION
 
 # A JRE is enough to run Belay, but building needs javac.
@@ -16,31 +16,23 @@ find_jdk()
 
 require_java()
 {
-    find_java || install_packages
-    find_java || fail "Java $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
+    find_java || install_jdk
 }
 
-# Sets JAVA and MAVEN. Maven is downloaded only if the system cannot provide a recent version.
+# Sets JAVA and MAVEN. Maven is downloaded if the system has no recent version, which the distributions do not package.
 require_jdk_and_maven()
 {
-    if ! find_jdk
-    then
-        install_packages
-        find_jdk || fail "JDK $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
-    elif ! command -v mvn >/dev/null && [ ! -x "$DOWNLOADED_MAVEN/bin/mvn" ] && can_install
-    then
-        (install_packages) || :
-    fi
+    find_jdk || install_jdk
 
     MAVEN=mvn
-    if ! command -v mvn >/dev/null || run_maven --version | grep -qE 'Apache Maven (2|3\.[0-7])\.'
+    if ! command -v mvn >/dev/null || run_maven --version | grep -qE 'Apache Maven (2|3\.[0-9])\.'
     then
         MAVEN=$DOWNLOADED_MAVEN/bin/mvn
         # MAVEN_OPTS may name a trust store or a proxy. It is unquoted on purpose, so that it is split into words.
         # shellcheck disable=SC2086
         [ -x "$MAVEN" ] ||
             "$JAVA" ${MAVEN_OPTS:-} "$ROOT/scripts/MavenDownload.java" "$MAVEN_VERSION" "$MAVEN_SHA256" "$DOWNLOADED_MAVEN" ||
-            fail "Maven 3.8 or later is required: install it, or set MVNW_REPOURL to the URL of a Maven repository"
+            fail "Maven 3.10 or later is required: install it, or set MVNW_REPOURL to the URL of a Maven repository"
     fi
 }
 
@@ -51,25 +43,23 @@ can_install()
     command -v apt-get >/dev/null && { [ "$(id -u)" -eq 0 ] || { AS_ROOT=sudo && command -v sudo >/dev/null; }; }
 }
 
-# Installs the missing packages with apt. Newer releases of Debian and Ubuntu have replaced JDK 17 with a later one, which also
-# works.
-install_packages()
+# Installs a JDK with apt, and sets JAVA. Older distributions have one only if Temurin's package source has been added.
+install_jdk()
 {
     command -v apt-get >/dev/null || fail "JDK $JAVA_RELEASE_MIN or later is required: install it and try again"
     can_install ||
-        fail "a JDK is required. Run as root: apt-get update && apt-get install -y openjdk-17-jdk-headless maven"
+        fail "a JDK is required. Run as root: apt-get update && apt-get install -y openjdk-$JAVA_RELEASE_MIN-jdk-headless"
 
-    say "installing the missing build tools (JDK, Maven) with apt"
+    say "installing JDK $JAVA_RELEASE_MIN with apt"
     run_apt update || fail "apt-get update failed: see above"
-    PACKAGES=
-    find_jdk || PACKAGES=$(first_available openjdk-17-jdk-headless openjdk-21-jdk-headless default-jdk-headless)
-    command -v mvn >/dev/null || PACKAGES="$PACKAGES maven"
+    PACKAGE=$(first_available "openjdk-$JAVA_RELEASE_MIN-jdk-headless" "temurin-$JAVA_RELEASE_MIN-jdk")
+    [ -n "$PACKAGE" ] ||
+        fail "apt offers no JDK $JAVA_RELEASE_MIN on this system: install one, such as Eclipse Temurin, and set JAVA_HOME"
 
     # Slim images omit the man page directory, without which the JDK package fails to install.
     $AS_ROOT mkdir -p /usr/share/man/man1
-    # PACKAGES is unquoted on purpose, so that it is split into words.
-    # shellcheck disable=SC2086
-    run_apt install -y --no-install-recommends $PACKAGES || fail "installation failed; try as root: apt-get install -y $PACKAGES"
+    run_apt install -y --no-install-recommends "$PACKAGE" || fail "installation failed; try as root: apt-get install -y $PACKAGE"
+    find_jdk || fail "JDK $JAVA_RELEASE_MIN or later was not found after its installation; set JAVA_HOME"
 }
 
 # Installs the Redis clients that the tests of the gateway use. A failure is only reported, and those tests are then skipped.
@@ -122,11 +112,11 @@ huge_pages_flag()
 
 # Runs Maven with the selected Java, without prompts, colours or progress bars. The C2 compiler is disabled because a build is too
 # short to repay its cost, which halves the CPU time of javac. The initial heap is enlarged because a small one spends a tenth of
-# that time on garbage collection. Downloads are not resumed, because the threads of Maven 3.8 would share one partial file.
+# that time on garbage collection.
 run_maven()
 {
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
-        -XX:ReservedCodeCacheSize=128m -Daether.connector.resumeDownloads=false $(huge_pages_flag) ${MAVEN_OPTS:-}" \
+        -XX:ReservedCodeCacheSize=128m $(huge_pages_flag) ${MAVEN_OPTS:-}" \
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") "$MAVEN" -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 

@@ -55,7 +55,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/crash/lib</outputDirectory>
             </configuration>
           </execution>

@@ -85,7 +85,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/parts/lib</outputDirectory>
             </configuration>
           </execution>

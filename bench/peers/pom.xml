@@ -13,11 +13,11 @@
   <description>Systems that Belay is compared with. Not part of the product; no module depends on it.</description>
 
   <properties>
-    <bookkeeper.version>4.17.2</bookkeeper.version>
-    <jetcd.version>0.8.5</jetcd.version>
-    <netty.version>4.1.121.Final</netty.version>
-    <metrics.version>4.2.30</metrics.version>
-    <snappy.version>1.1.10.7</snappy.version>
+    <bookkeeper.version>4.18.2</bookkeeper.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <metrics.version>4.2.40</metrics.version>
+    <snappy.version>1.1.10.13</snappy.version>
   </properties>
 
   <dependencyManagement>
@@ -212,7 +212,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/peers/lib</outputDirectory>
             </configuration>
           </execution>

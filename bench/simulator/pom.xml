@@ -170,7 +170,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/simulator/lib</outputDirectory>
             </configuration>
           </execution>

@@ -60,7 +60,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/site/lib</outputDirectory>
             </configuration>
           </execution>

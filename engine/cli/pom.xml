@@ -178,7 +178,6 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib</outputDirectory>
             </configuration>
           </execution>
@@ -190,7 +189,6 @@
             </goals>
             <configuration>
               <includeScope>provided</includeScope>
-              <silent>true</silent>
               <outputDirectory>${project.build.directory}/belay/lib/aws</outputDirectory>
             </configuration>
           </execution>

@@ -97,6 +97,7 @@ public final class OutputFile
     }
 
     /** Records the first write error, which wrapping streams may swallow. */
+    @SuppressWarnings("ReferenceEquality")
     private static final class ErrorRecordingStream extends OutputStream
     {
         private final OutputStream out;

@@ -62,6 +62,7 @@ class ClientWindowsModelTest
 
     @ParameterizedTest
     @MethodSource("seedsWithinLimits")
+    @SuppressWarnings("DistinctVarargsChecker") // The two random numbers differ.
     void shouldMatchModelWithinCapacity(final long seed)
     {
         final SplittableRandom random = new SplittableRandom(seed);

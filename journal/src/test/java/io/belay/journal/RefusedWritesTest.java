@@ -43,7 +43,7 @@ class RefusedWritesTest
     private final RefusingDisk disk = new RefusingDisk();
     private long nowMs = 1_800_000_000_000L;
 
-    private enum Call
+    enum Call
     {
         WRITE, FORCE, FORCE_DIRECTORY
     }

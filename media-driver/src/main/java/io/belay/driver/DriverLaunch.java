@@ -34,7 +34,7 @@ public final class DriverLaunch
     /** Throws {@link DriverRefusedException} if the value of {@link #OFFLOAD_KEY} is malformed. */
     public static void requireValidOffload(final DriverConfig config)
     {
-        final boolean unused = UdpOffload.isWanted(config);
+        final boolean _ = UdpOffload.isWanted(config);
     }
 
     /**

@@ -63,12 +63,12 @@ class AllocationTest
         // The first attempts pay for classes and compilation.
         for (int attempt = 0; attempt < 5 && least >= NOISE_BYTES; attempt++)
         {
-            final long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+            final long before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
             for (int i = 0; i < ROUNDS; i++)
             {
                 round.run();
             }
-            least = Math.min(least, threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
+            least = Math.min(least, threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before);
         }
 
         assertTrue(least < NOISE_BYTES, least + " bytes in " + ROUNDS + " rounds");

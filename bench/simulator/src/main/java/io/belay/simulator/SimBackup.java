@@ -47,6 +47,7 @@ final class SimBackup
     /** One in this many calls fails; 0 for none. */
     private int failingOneIn;
 
+    @SuppressWarnings("TimeUnitConversionChecker") // The constant is a whole number of the larger unit.
     SimBackup(final SimWorld world)
     {
         this.world = world;
@@ -90,7 +91,7 @@ final class SimBackup
         {
             final String name = random.any(names);
             world.inject(Fault.FAILING_STORE, () -> name + (2 == kind ? " is lost" : " is truncated"));
-            store.objects.compute(name, (unused, bytes) -> 2 == kind ? null : new byte[0]);
+            store.objects.compute(name, (_, bytes) -> 2 == kind ? null : new byte[0]);
             writers.stream().filter((each) -> each.market.equals(writer.market)).forEach((each) -> each.isExempt = true);
         }
     }

@@ -41,7 +41,7 @@ final class SimBatches
             }
         }
 
-        return frames;
+        return List.copyOf(frames);
     }
 
     /** Replaces the bundles in a WAL stream by their entries, so that a script can cut a catch-up after any entry. */

@@ -46,7 +46,7 @@ final class SimFiles implements AutoCloseable
     private static final class PowerCut extends Error
     {
         private static final long serialVersionUID = 1L;
-        private final Path image;
+        private final transient Path image;
 
         PowerCut(final Path image)
         {

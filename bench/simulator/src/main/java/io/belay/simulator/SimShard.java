@@ -278,7 +278,7 @@ final class SimShard
         final ByteBuffer bytes = ByteBuffer.wrap(payload).position(bundle.limit() + KvBundleDecoder.bytesHeaderLength());
         parts.forEach(bytes::get);
 
-        return parts;
+        return List.copyOf(parts);
     }
 
     /** Returns whether a store must apply a message in its current format, rather than skip it. */

@@ -57,7 +57,7 @@ final class GrowthCheck
             }
         }));
 
-        return failures;
+        return List.copyOf(failures);
     }
 
     /** Events can keep the site unhealthy for that long, and a leak would then look like a single step. */

@@ -19,11 +19,9 @@ final class Shell
 {
     /**
      * Belay starts with a small old generation, and keeps its young one. The default of 256 MiB would fill with garbage for
-     * longer than the test runs, which looks like a leak. This way, a heap grows only if its live objects do. Java 23 deprecates
-     * OldSize, and starts with 6 MiB without it.
+     * longer than the test runs, which looks like a leak. This way, a heap grows only if its live objects do.
      */
-    private static final String SMALL_HEAP =
-        "-Xms0 -XX:InitialRAMPercentage=0 " + (Runtime.version().feature() < 23 ? "-XX:OldSize=16m " : "");
+    private static final String SMALL_HEAP = "-Xms0 -XX:InitialRAMPercentage=0 ";
     /** On few cores, the C2 compilers of some 30 processes that keep restarting would leave no time for the site. */
     static final String JAVA_OPTIONS =
         (SMALL_HEAP + (CpuSharing.HAS_FEW_CORES ? System.getProperty(SiteCommand.COMPILER_FLAGS_PROPERTY, "") + " " : "") +

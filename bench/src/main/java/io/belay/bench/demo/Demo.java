@@ -66,6 +66,7 @@ abstract class Demo implements AutoCloseable
     /** Runs the demo and its checks. */
     abstract Verdict run() throws RunException, IOException, InterruptedException;
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation would need a further library.
     static String text(final String format, final Object... values)
     {
         return String.format(Locale.ROOT, format, values);

@@ -85,7 +85,7 @@ record BaselinePart(SharedSystem shared, AlternatingRunner turns, BelaySettings 
         throws RunException, IOException, InterruptedException
     {
         final JavaCommand java = library.pausable();
-        final BelaySystem unused = new BelaySystem(cluster, settings);
+        final BelaySystem _ = new BelaySystem(cluster, settings);
         final List<ReplicaProcess> replicas = List.of(
             new ReplicaProcess(cluster, LocalCluster.OWNER, java), new ReplicaProcess(cluster, LocalCluster.STANDBY, java));
         for (final ReplicaProcess replica : replicas)

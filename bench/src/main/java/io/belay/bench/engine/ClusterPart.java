@@ -54,7 +54,7 @@ record ClusterPart(SharedSystem shared, AlternatingRunner turns) implements Part
     {
         try
         {
-            final Path unused = PeerCommand.jar();
+            final Path _ = PeerCommand.jar();
 
             return null;
         }

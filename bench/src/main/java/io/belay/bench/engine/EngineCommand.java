@@ -123,7 +123,7 @@ public final class EngineCommand extends PartsBenchmark
                 new FailoverPart(shared, turns, settings),
                 new BaselinePart(shared, turns, settings, other));
 
-            return measureParts(found, parts, (site, unused) -> site);
+            return measureParts(found, parts, (site, _) -> site);
         }
     }
 }

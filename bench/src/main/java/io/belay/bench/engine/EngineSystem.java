@@ -30,7 +30,7 @@ final class EngineSystem implements AutoCloseable
         throws RunException, IOException, InterruptedException
     {
         this.cluster = cluster;
-        final BelaySystem unused = new BelaySystem(cluster, settings);
+        final BelaySystem _ = new BelaySystem(cluster, settings);
         startReplicas(LocalCluster.NODES);
         client = new CounterClient(cluster);
         try

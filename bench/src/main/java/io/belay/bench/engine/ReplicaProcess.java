@@ -116,7 +116,7 @@ public final class ReplicaProcess
         final CounterMachine machine = new CounterMachine();
         try (Replica replica = Replica.start(context, machine))
         {
-            final long threadId = replica.query(() -> Thread.currentThread().getId()).join();
+            final long threadId = replica.query(() -> Thread.currentThread().threadId()).join();
             System.out.println(ChildMain.READY);
             while (Role.STOPPED != replica.role())
             {

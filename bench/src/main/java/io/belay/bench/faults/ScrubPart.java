@@ -92,7 +92,7 @@ record ScrubPart(Duration duration) implements Part<LinkedPair>
             {
                 setPaused(pair, isPaused);
                 Thread.sleep(Scrubber.IDLE_MS); // The appends that met the change count for neither condition.
-                final Traffic unused = slices.get();
+                final Traffic _ = slices.get();
                 Thread.sleep(SLICE_MS);
                 (isPaused ? paused : scrubbing).add(slices.get());
             }

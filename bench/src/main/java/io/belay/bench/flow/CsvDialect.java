@@ -9,6 +9,7 @@ import java.nio.file.Path;
 
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 
 /**
  * The dialect of a CSV file. A byte-order mark determines the character set, and the first complete row the separator.
@@ -70,8 +71,8 @@ record CsvDialect(char separator, Charset charset)
             .fieldSeparator(separator)
             .quoteCharacter(quote)
             .trimWhitespacesAroundQuotes(true)
-            .allowExtraFields(true)
-            .allowMissingFields(true)
+            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .maxBufferSize(FIELD_LENGTH_MAX)
             .ofCsvRecord(file, charset);
     }

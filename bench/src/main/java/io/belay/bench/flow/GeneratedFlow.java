@@ -90,6 +90,7 @@ public final class GeneratedFlow implements OrderFlow
         burstLeft--;
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // The two random numbers differ.
     private void place(final OrderEvent event)
     {
         price = Math.max(PRICE_MIN, price + (random.below(3) - 1) * TICK);

@@ -71,7 +71,7 @@ public final class KvFixture
     {
         final BelaySettings own = new BelaySettings(settings.profile(), settings.clientIdle(), settings.markets(),
             List.of(KEYS + ".markets=" + BelaySystem.marketName(1))).with(lines).with(settings.nodeLines());
-        final BelaySystem unused = new BelaySystem(cluster, own);
+        final BelaySystem _ = new BelaySystem(cluster, own);
         cluster.startStores(LocalCluster.NODES);
 
         return own.describe();
@@ -80,7 +80,7 @@ public final class KvFixture
     /** Starts an identical pair of nodes without a store in an empty cluster. */
     KvFixture withoutStore(final LocalCluster empty) throws RunException, IOException, InterruptedException
     {
-        final BelaySystem unused = new BelaySystem(empty, settings);
+        final BelaySystem _ = new BelaySystem(empty, settings);
 
         return in(empty);
     }

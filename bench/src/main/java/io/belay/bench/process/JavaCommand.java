@@ -30,7 +30,7 @@ public final class JavaCommand
         "-agentlib:", "-agentpath:", "-javaagent:", "-Xlog:", "-Xloggc:", "-Xrunjdwp", "-XX:StartFlightRecording",
         "-XX:FlightRecorderOptions", "-Dcom.sun.management.", "-Djava.class.path",
         "-Dbelay.peers.jar");
-    private static final String QUIET_CLASS_ARCHIVE = "-Xlog:cds*=off";
+    private static final String QUIET_CLASS_ARCHIVE = "-Xlog:cds*=off,aot*=off";
 
     private final String java;
     private final List<String> flags;

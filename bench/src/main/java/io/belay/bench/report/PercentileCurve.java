@@ -46,6 +46,6 @@ final class PercentileCurve
             points.add(new double[]{value.getPercentileLevelIteratedTo(), height});
         }
 
-        return points;
+        return List.copyOf(points);
     }
 }

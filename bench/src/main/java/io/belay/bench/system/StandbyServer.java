@@ -97,7 +97,7 @@ public final class StandbyServer implements AutoCloseable
                 cluster.config()
                     .withNode(OWNER, 1, ClusterConfig.endpoint(new InetSocketAddress(owner, ownerPort)))
                     .withNode(STANDBY, 2, ClusterConfig.endpoint((InetSocketAddress)socket.getLocalSocketAddress()));
-                final BelaySystem unused = new BelaySystem(cluster, settings.withMarkets(markets), STANDBY);
+                final BelaySystem _ = new BelaySystem(cluster, settings.withMarkets(markets), STANDBY);
                 reply(socket, true, host);
                 while (isOpen(socket))
                 {

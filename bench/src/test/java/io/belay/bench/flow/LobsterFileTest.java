@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -114,7 +115,7 @@ class LobsterFileTest
         {
             for (final String mark : "UTF-8".equals(charset) ? new String[]{"", "\uFEFF"} : new String[]{""})
             {
-                final Path path = Files.write(directory.resolve("saved.csv"), (mark + text).getBytes(charset));
+                final Path path = Files.write(directory.resolve("saved.csv"), (mark + text).getBytes(Charset.forName(charset)));
                 final LobsterFile file = LobsterFile.read(path);
                 assertEquals(clean.count(), file.count(), charset);
                 assertEquals(clean.count(), LobsterFile.count(path), charset);

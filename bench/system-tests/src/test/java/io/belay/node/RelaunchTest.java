@@ -125,7 +125,7 @@ class RelaunchTest
     {
         final List<String> left = new ArrayList<>();
         Thread.getAllStackTraces().keySet().stream()
-            .map((thread) -> thread.getName() + " #" + thread.getId())
+            .map((thread) -> thread.getName() + " #" + thread.threadId())
             .filter((name) -> name.matches(".*(belay|journal|aeron-client|driver-).*"))
             .forEach(left::add);
         try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"));

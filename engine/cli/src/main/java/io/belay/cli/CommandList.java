@@ -35,7 +35,7 @@ final class CommandList
         parent.addSubcommand(command);
         if (!command.getCommandSpec().usageMessage().hidden())
         {
-            namesByGroup.computeIfAbsent(group, (unused) -> new ArrayList<>()).add(command.getCommandName());
+            namesByGroup.computeIfAbsent(group, (_) -> new ArrayList<>()).add(command.getCommandName());
         }
     }
 

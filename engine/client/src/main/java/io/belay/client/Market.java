@@ -47,7 +47,7 @@ public final class Market
     private final CallGuard guard;
     private final String name;
     private final long id;
-    private final Long weakKey;
+    private final WeakKey weakKey;
     private final OwnerLocation ownerLocation = new OwnerLocation();
     private final ResendGate resendGate = new ResendGate();
     private long incarnation;
@@ -58,12 +58,16 @@ public final class Market
         this.clientCore = clientCore;
         this.name = name;
         this.id = id;
-        weakKey = id;
+        weakKey = new WeakKey(id);
         guard = clientCore.guard();
     }
 
+    record WeakKey(long id)
+    {
+    }
+
     /** Returns the id as an object that lives as long as this one. */
-    Long weakKey()
+    WeakKey weakKey()
     {
         return weakKey;
     }

@@ -38,7 +38,7 @@ final class OwnerLocator
     private final Sessions sessions;
     private final Long2ObjectHashMap<Market> markets = new Long2ObjectHashMap<>();
     /** The markets that seem deleted, for as long as the application refers to them. */
-    private final Map<Long, WeakReference<Market>> forgotten = new WeakHashMap<>();
+    private final Map<Market.WeakKey, WeakReference<Market>> forgotten = new WeakHashMap<>();
     private final List<Market> searchedMarkets = new ArrayList<>();
     private final LongHashSet searchedIds = new LongHashSet();
     private final Predicate<Session> isOwner = this::isOwner;
@@ -87,7 +87,7 @@ final class OwnerLocator
     Market opened(final long id)
     {
         final Market market = markets.get(id);
-        final WeakReference<Market> reference = null == market ? forgotten.get(id) : null;
+        final WeakReference<Market> reference = null == market ? forgotten.get(new Market.WeakKey(id)) : null;
 
         return null == reference ? market : reference.get();
     }

@@ -112,6 +112,7 @@ final class SnapshotUpload
     }
 
     /** Loads the next chunk unless it is already buffered. Each byte is added to the digest only the first time it is read. */
+    @SuppressWarnings("ReferenceEquality")
     private void read()
     {
         if (chunkOffset == sentLength)
@@ -189,6 +190,7 @@ final class SnapshotUpload
         return bytes.length();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     SnapshotOutcome outcome()
     {
         return new SnapshotOutcome(

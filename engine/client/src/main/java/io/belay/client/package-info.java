@@ -8,7 +8,7 @@
  * {@code belay-fanout} library.
  * <h2>Requirements</h2>
  * <ul>
- * <li>Java 17 or later, started with {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}.</li>
+ * <li>Java 25 or later, started with {@code --add-opens java.base/jdk.internal.misc=ALL-UNNAMED}.</li>
  * <li>The versions of Agrona and Aeron that Belay was built with. If another version comes first on the class path,
  *     {@code connect} logs a warning, or throws a {@link LinkageError} if a class or method is missing. Both name the versions
  *     found and required.</li>

@@ -90,7 +90,7 @@ final class BackupState
         market.emptyMs = isNew ? unseenSinceMs.getOrDefault(name, nowMs) : 0;
         names.put(MarketId.of(name), name);
 
-        return markets.computeIfAbsent(name, (unused) -> market);
+        return markets.computeIfAbsent(name, (_) -> market);
     }
 
     void retain(final Set<String> hosted)
@@ -105,7 +105,7 @@ final class BackupState
         unseenSinceMs.keySet().removeIf((name) -> points.containsKey(name) || !hosted.contains(name));
         for (final String name : hosted)
         {
-            points.computeIfAbsent(name, (unused) -> RecoveryPoint.ofNewMarket(unseenSinceMs.merge(name, nowMs, Math::min)));
+            points.computeIfAbsent(name, (_) -> RecoveryPoint.ofNewMarket(unseenSinceMs.merge(name, nowMs, Math::min)));
         }
     }
 

@@ -119,7 +119,7 @@ final class ColdRepair
         throws IOException
     {
         final List<MarketCheck.MissingRange> gaps = new ArrayList<>(check.missingRanges(storedPosition));
-        final Set<MarketCheck.MissingRange> known = unrepairableGaps.computeIfAbsent(market, (unused) -> new HashSet<>());
+        final Set<MarketCheck.MissingRange> known = unrepairableGaps.computeIfAbsent(market, (_) -> new HashSet<>());
         known.retainAll(gaps);
         gaps.removeIf((gap) -> known.contains(gap) || gap.last() > storedPosition);
         final boolean needsOriginOrSnapshot = lacksOriginOrSnapshot(market, check.names(), storedPosition);

@@ -544,7 +544,7 @@ public final class Settings
             if (constant.name().equalsIgnoreCase(text.replace('-', '_')))
             {
                 recordForm(key, SettingForm.Kind.CHOICE,
-                    Arrays.stream(type.getEnumConstants()).map(E::toString).collect(Collectors.joining(", ")),
+                    Arrays.stream(type.getEnumConstants()).map(Enum::toString).collect(Collectors.joining(", ")),
                     constant.toString());
 
                 return constant;

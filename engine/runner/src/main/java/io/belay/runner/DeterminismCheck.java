@@ -272,6 +272,7 @@ public final class DeterminismCheck
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private RecordedReplay start(final InputStream snapshot)
     {
         final StateMachine machine = Objects.requireNonNull(machines.get(), "the supplier has returned null");

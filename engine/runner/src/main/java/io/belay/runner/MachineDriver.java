@@ -275,6 +275,7 @@ public final class MachineDriver
      * @return this driver.
      * @throws AssertionError if the snapshot does not restore the same state.
      */
+    @SuppressWarnings("ReferenceEquality")
     public MachineDriver checkSnapshot(final StateMachine machine)
     {
         Arguments.check(machine != primary.machine(), "checkSnapshot needs a new instance of the state machine");

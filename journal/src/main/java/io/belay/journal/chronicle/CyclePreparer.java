@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.belay.journal.chronicle.internal.FileOrigin;
 import io.belay.journal.chronicle.internal.FilePool;
 import io.belay.journal.disk.BackgroundThread;
+import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.IoRetry;
@@ -347,7 +347,7 @@ public final class CyclePreparer implements AutoCloseable
         {
             zeroBytes = BitUtil.align(cycleBytes, directBytes); // Direct I/O writes the last block in full too.
             filling.close();
-            filling = FileChannel.open(fillingPath, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+            filling = FileChannel.open(fillingPath, StandardOpenOption.WRITE, DirectIo.OPTION);
         }
     }
 

@@ -39,7 +39,7 @@ final class DirectCycleWriter implements CycleWriter
 {
     private static final int WORD = Integer.BYTES;
     private static final int STAGE_BYTES_MIN = 1 << 20;
-    /** Copying these is faster than setMemory, which on JDK 17 leaves compiled code and may fill a byte at a time. */
+    /** Copying these is faster than setMemory, which may leave compiled code and fill a byte at a time. */
     private static final byte[] ZEROS = new byte[WriteThroughFile.BLOCK_MAX + WORD];
 
     private final Path directory;

@@ -19,6 +19,7 @@ import io.belay.journal.cycle.JournalPaths;
 import io.belay.journal.cycle.MarkerFile;
 import io.belay.journal.cycle.WriteCache;
 import io.belay.journal.cycle.internal.CycleReplacement;
+import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.MachineClock;
 import io.belay.support.internal.JdkAccess;
@@ -91,7 +92,7 @@ public final class JournalOpener
         final LongPredicate isDeleted,
         final Function<JournalOpener, T> factory)
     {
-        final JdkAccess access = JdkAccess.buffers().resolved("com.sun.nio.file.ExtendedOpenOption");
+        final JdkAccess access = JdkAccess.buffers().resolved(DirectIo.CLASS_NAME);
         if (WriteMode.QUEUE == config.writeMode())
         {
             access.open("java.lang.reflect", OS.class).exported("sun.nio.ch", OS.class);

@@ -10,9 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import io.belay.journal.Sha256;
 import io.belay.journal.disk.BackgroundThread;
+import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.RegularFile;
 import io.belay.support.thread.Interrupts;
@@ -107,7 +107,7 @@ public final class StreamingBytes implements CycleBytes
     {
         try
         {
-            return FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+            return FileChannel.open(path, StandardOpenOption.READ, DirectIo.OPTION);
         }
         catch (final IOException | UnsupportedOperationException ex)
         {

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-import com.sun.nio.file.ExtendedOpenOption;
 
 /**
  * The system calls on which a journal's durability depends. Tests implement this interface to observe the calls and inject
@@ -54,7 +53,7 @@ public interface Disk
         {
             if (directBytes > 0 && Files.getFileStore(file).getBlockSize() <= directBytes)
             {
-                return FileChannel.open(file, StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+                return FileChannel.open(file, StandardOpenOption.READ, DirectIo.OPTION);
             }
         }
         catch (final IOException | UnsupportedOperationException ignore)

@@ -13,7 +13,7 @@ import io.belay.support.thread.Interrupts;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-/** Runs fallocate(1), once per cycle file. Java 17 has no such call, and a native binding needs an executable directory. */
+/** Runs fallocate(1), once per cycle file. Java has no such method, and a native call would need a JVM option. */
 final class Fallocate
 {
     /** A roll may be waiting for the file, so a call that has timed out is not repeated for this many files. */

@@ -1,6 +1,5 @@
 package io.belay.journal.disk;
 
-import com.sun.nio.file.ExtendedOpenOption;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -63,7 +62,7 @@ public final class WriteThroughFile implements AutoCloseable
      */
     public static int directBytes(final Path path)
     {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, ExtendedOpenOption.DIRECT))
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, DirectIo.OPTION))
         {
             for (int bytes = BLOCK_MIN; bytes <= BLOCK_MAX; bytes *= 2)
             {
@@ -116,7 +115,7 @@ public final class WriteThroughFile implements AutoCloseable
     private void reopen() throws IOException
     {
         channel = isDirect ?
-            FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT) :
+            FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, DirectIo.OPTION) :
             FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
     }
 

@@ -183,6 +183,7 @@ public abstract class FileSender<Q extends FileRequest>
     }
 
     /** Reads the next chunk, unless the buffer still holds it from a send that was back-pressured. */
+    @SuppressWarnings("ReferenceEquality")
     private void stage(final FileTransfer<Q> transfer)
     {
         final long lengthMax =

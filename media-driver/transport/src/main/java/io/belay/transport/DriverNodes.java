@@ -121,7 +121,7 @@ public final class DriverNodes implements Nodes
         }
         catch (final TransportException ignore)
         {
-            return List.of(); // The caller learns of the loss from isDriverAlive().
+            return new ArrayList<>(); // The caller learns of the loss from isDriverAlive().
         }
 
         return new ArrayList<>(newest.values());

@@ -94,6 +94,7 @@ final class WakeSignal implements AutoCloseable
         return isSignalled;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onReady(final SelectionKey key)
     {
         isSignalled = true;

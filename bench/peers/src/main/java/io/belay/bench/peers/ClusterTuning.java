@@ -57,7 +57,7 @@ enum ClusterTuning
                 .startupCanvassTimeoutNs(TimeUnit.SECONDS.toNanos(5));
         }
 
-        /** Returns a new directory for each start. A killed member would otherwise have to wait for its mark file to time out. */
+        // Returns a new directory for each start. A killed member would otherwise have to wait for its mark file to time out.
         @Override
         File markDirectory(final ClusterLayout layout, final String instanceName)
         {

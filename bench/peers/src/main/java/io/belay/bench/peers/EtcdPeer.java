@@ -158,7 +158,7 @@ final class EtcdPeer implements Target
             case TRANSACTION -> kv.txn().If(new Cmp(key(number), Cmp.Op.GREATER, CmpTarget.modRevision(0)))
                 .Then(put(number), put(workload.drawOther(number))).commit().thenApply(TxnResponse::isSucceeded);
         };
-        final CompletableFuture<Boolean> unused = isDone.handle((hasSucceeded, failure) ->
+        final CompletableFuture<Boolean> _ = isDone.handle((hasSucceeded, failure) ->
             completions.add(
             new Completion(id, null != failure ? failure.toString() : hasSucceeded ? null : "a key that was written earlier is " +
             "missing")));

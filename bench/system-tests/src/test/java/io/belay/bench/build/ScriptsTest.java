@@ -51,7 +51,7 @@ class ScriptsTest
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
         assertEquals(6, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("apt-get update && apt-get install -y openjdk-17-jdk-headless maven"), outcome.err());
+        assertTrue(outcome.err().contains("apt-get update && apt-get install -y openjdk-25-jdk-headless"), outcome.err());
         assertEquals("", outcome.out());
         assertEquals(List.of("id -u"), system.calls());
     }
@@ -62,26 +62,25 @@ class ScriptsTest
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
         assertEquals(6, outcome.exitCode(), outcome.err());
-        assertTrue(outcome.err().contains("JDK 17 or later is required"), outcome.err());
+        assertTrue(outcome.err().contains("JDK 25 or later is required"), outcome.err());
     }
 
     @Test
-    void shouldInstallOnlyWhatIsMissing() throws IOException, InterruptedException
+    void shouldNotInstallTheOldMavenOfTheDistribution() throws IOException, InterruptedException
     {
-        final String home = system.javaHome("jdk", "21.0.2").toString();
+        final String home = system.javaHome("jdk", "25.0.3").toString();
         system.with("JAVA_HOME", home).program("id", "echo 0").program("apt-cache", "").program("apt-get", "");
 
         system.run(belay, "demo");
 
-        final List<String> installs = system.calls().stream().filter((call) -> call.contains(" install ")).toList();
-        assertEquals(1, installs.size(), system.calls()::toString);
-        assertTrue(installs.get(0).endsWith("--no-install-recommends maven"), installs.get(0));
+        assertFalse(system.calls().toString().contains("apt-get"), system.calls()::toString);
+        assertTrue(system.lastCall().contains("MavenDownload.java"), system.lastCall());
     }
 
     @Test
     void shouldInstallTheRedisToolsOnlyForTestsAndRunTheTestsIfThatFails() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD)
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD)
             .program("id", "echo 0").program("apt-get", "case $* in *install*) exit 100 ;; esac");
         system.run(belay, "demo");
         assertFalse(system.calls().toString().contains("apt-get"), system.calls()::toString);
@@ -96,21 +95,33 @@ class ScriptsTest
     }
 
     @Test
-    void shouldInstallNewerJdkWhen17IsUnavailable() throws IOException, InterruptedException
+    void shouldSayWhatToDoIfAptHasNoRecentJdk() throws IOException, InterruptedException
     {
-        system.program("id", "echo 0").program("apt-get", "").program("apt-cache", "[ \"$2\" = openjdk-21-jdk-headless ]");
+        system.program("id", "echo 0").program("apt-get", "").program("apt-cache", "[ \"$2\" = openjdk-17-jdk-headless ]");
+
+        final FakeSystem.Outcome outcome = system.run(belay, "demo");
+
+        assertEquals(6, outcome.exitCode(), outcome.err());
+        assertTrue(outcome.err().contains("apt offers no JDK 25"), outcome.err());
+        assertFalse(system.calls().toString().contains(" install "), system.calls()::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"openjdk-25-jdk-headless", "temurin-25-jdk"})
+    void shouldInstallTheJdkThatAptOffers(final String name) throws IOException, InterruptedException
+    {
+        system.program("id", "echo 0").program("apt-get", "").program("apt-cache", "[ \"$2\" = " + name + " ]");
 
         system.run(belay, "demo");
 
-        assertTrue(
-            system.calls().stream().anyMatch((call) -> call.endsWith("openjdk-21-jdk-headless maven")),
+        assertTrue(system.calls().stream().anyMatch((call) -> call.endsWith("--no-install-recommends " + name)),
             system.calls()::toString);
     }
 
     @Test
     void shouldRefuseWhenTheBuildFails() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "exit 1");
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", "exit 1");
 
         final FakeSystem.Outcome outcome = system.run(belay, "demo");
 
@@ -121,7 +132,7 @@ class ScriptsTest
     @Test
     void shouldPrintOnlyBuildProgress() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn",
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn",
             "echo '[INFO] Building Belay 0.3.0                              [1/9]'\n" +
             "echo '[INFO] Building Belay :: engine :: client 0.3.0          [4/9]'\n" +
             "echo '[INFO] Building jar: client.jar'\n" +
@@ -138,7 +149,7 @@ class ScriptsTest
     @Test
     void shouldShowCompilerWarningsWhenBuildFails() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString())
             .program("mvn", "echo '[WARNING] A.java: [rawtypes]'; echo '[ERROR] warnings found'; exit 1");
 
         final FakeSystem.Outcome outcome = system.run(belay, "x");
@@ -150,7 +161,7 @@ class ScriptsTest
     @Test
     void shouldInstallLibrariesWithoutTestsAndPrintCoordinates() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", "");
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", "");
 
         final FakeSystem.Outcome outcome = system.run(belay, "client", "-o");
         assertEquals(0, outcome.exitCode());
@@ -209,8 +220,8 @@ class ScriptsTest
     @Test
     void shouldSkipJavaThatIsTooOld() throws IOException, InterruptedException
     {
-        final Path recent = system.javaHome("recent", "17.0.15");
-        system.with("JAVA_HOME", system.javaHome("old", "11.0.20").toString())
+        final Path recent = system.javaHome("recent", "25.0.3");
+        system.with("JAVA_HOME", system.javaHome("old", "21.0.2").toString())
             .with("PATH", root.resolve("bin") + ":" + recent.resolve("bin"))
             .program("mvn", BUILD);
 
@@ -221,19 +232,19 @@ class ScriptsTest
     @Test
     void shouldFindRecentJavaDespiteOlderDefault() throws IOException, InterruptedException
     {
-        system.javaHome("jvm/java-11", "11.0.20");
-        system.javaHome("jvm/java-17", "17.0.15");
-        system.with("PATH", root.resolve("bin") + ":" + root.resolve("jvm/java-11/bin")).program("mvn", BUILD);
+        system.javaHome("jvm/java-21", "21.0.2");
+        system.javaHome("jvm/java-25", "25.0.3");
+        system.with("PATH", root.resolve("bin") + ":" + root.resolve("jvm/java-21/bin")).program("mvn", BUILD);
 
         assertEquals(0, system.run(belay, "x").exitCode());
-        assertTrue(system.lastCall().startsWith("jvm/java-17 "), system.lastCall());
+        assertTrue(system.lastCall().startsWith("jvm/java-25 "), system.lastCall());
     }
 
     /** It is enough to run, as with the package. */
     @Test
     void shouldUseJavaOfVersionManager() throws IOException, InterruptedException
     {
-        system.program("manager", "echo '    java.specification.version = 21' >&2");
+        system.program("manager", "echo '    java.specification.version = 25' >&2");
         final Path shims = Files.createDirectory(root.resolve("shims"));
         final Path java = Files.createSymbolicLink(shims.resolve("java"), root.resolve("bin/manager"));
 
@@ -246,7 +257,7 @@ class ScriptsTest
     @Test
     void shouldRebuildOnlyWhenSourceChangesOrIsDeleted() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
 
         final FakeSystem.Outcome first = system.run(belay, "a");
         assertEquals("", first.out(), "what the build says does not belong to the command");
@@ -273,7 +284,7 @@ class ScriptsTest
         final Path source = Files.createDirectories(system.project().resolve("bench/jmh/src/main")).resolve("P.java");
         Files.writeString(source, "");
         Files.writeString(system.project().resolve("bench/jmh/pom.xml"), "");
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
 
         system.run(belay, "bench", "latency");
         assertEquals(1, builds());
@@ -298,7 +309,7 @@ class ScriptsTest
     void shouldBuildOnceWhenTwoStartTogether() throws IOException, InterruptedException
     {
         // The first build lasts until the second launcher had every chance to begin its own.
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString())
             .program("mvn", "read -r line <\"$GATE_DIR/gate\"\n" + BUILD)
             .with("GATE_DIR", root.toString());
         assertEquals(0, new ProcessBuilder("mkfifo", root.resolve("gate").toString()).start().waitFor());
@@ -316,18 +327,17 @@ class ScriptsTest
     void shouldPassArgumentsAndFlagsUnchangedThroughSymlink() throws IOException, InterruptedException
     {
         final Path link = Files.createSymbolicLink(root.resolve("link"), Path.of(belay));
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString())
             .with("JVM_OPTS", "-Xmx2g -Da=b").with("JAVA_OPTS", "-Dc=d").program("mvn", BUILD);
 
         assertEquals(0, system.run(link.toString(), "append", "--", "a  b", "*").exitCode());
 
         final Path jar = system.project().toRealPath().resolve("bench/target/belay/belay.jar");
         assertTrue(system.lastCall().endsWith(" -Xmx2g -Da=b -Dc=d -jar " + jar + " append -- a  b *"), system.lastCall());
-        assertFalse(system.lastCall().contains("unsafe-memory-access"), system.lastCall());
     }
 
     @Test
-    void shouldAllowUnsafeMemoryAccessWhereJavaKnowsThatFlag() throws IOException, InterruptedException
+    void shouldAllowUnsafeMemoryAccess() throws IOException, InterruptedException
     {
         system.with("JAVA_HOME", system.javaHome("jdk", "25").toString()).program("mvn", BUILD);
 
@@ -340,7 +350,7 @@ class ScriptsTest
     @Test
     void shouldStartCoordinatorsAndShortCommandsWithC1Only() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
 
         for (final String[] command : new String[][]{{"coordinator", "node"}, {"status", "node"}, {"kv", "get"}})
         {
@@ -362,7 +372,7 @@ class ScriptsTest
     @Test
     void shouldStartCommandsWithTheFlagsThatTheirBenchmarksMeasure() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
         system.program("nice", "shift 2; exec \"$@\"").run(belay, "bench");
         final List<String> ofAll = List.of(system.lastCall().split(" ", -1));
 
@@ -388,7 +398,7 @@ class ScriptsTest
     @Test
     void shouldLowerThePriorityOfFilesRunButNotOfOtherFileCommands() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
         system.program("nice", "step=$2; shift 2; exec \"$@\" \"nice=$step\"").run(belay, "files", "add");
         assertFalse(system.lastCall().contains("nice="), system.lastCall());
 
@@ -399,7 +409,7 @@ class ScriptsTest
     @Test
     void shouldBuildWithoutLinters() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(belay, "demo");
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD).run(belay, "demo");
 
         assertEquals(1, builds());
         assertFalse(system.calls().get(0).contains("lint"), system.calls()::toString);
@@ -408,10 +418,10 @@ class ScriptsTest
     @Test
     void shouldDownloadMavenOnlyIfItIsMissingOrTooOld() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).run(belay, "demo");
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).run(belay, "demo");
         assertTrue(system.lastCall().contains("MavenDownload.java"), system.lastCall());
 
-        system.program("mvn", BUILD).with("VERSION", "Apache Maven 3.6.3").run(belay, "demo");
+        system.program("mvn", BUILD).with("VERSION", "Apache Maven 3.9.16").run(belay, "demo");
         assertEquals(List.of(system.lastCall(), system.lastCall()), system.calls());
 
         assertEquals(0, system.with("VERSION", "Apache Maven 3.10.0").run(belay, "demo").exitCode());
@@ -442,7 +452,7 @@ class ScriptsTest
 
         system.file(newer, "");
         touch(newer, 200);
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(belay, "demo");
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD).run(belay, "demo");
 
         assertEquals(expected, String.join(" ", outputs.stream().filter(Files::notExists)
             .map((output) -> system.project().relativize(output).toString().replace("target/", "")).toList()));
@@ -451,7 +461,7 @@ class ScriptsTest
     @Test
     void shouldNotRebuildAfterTests() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
 
         assertEquals(0, system.run(system.project().resolve("scripts/test").toString()).exitCode());
         assertEquals(0, system.run(belay, "x").exitCode());
@@ -466,7 +476,7 @@ class ScriptsTest
     @Test
     void shouldReportFailureToBuildPeers() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString())
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString())
             .program("mvn", "echo no such artifact; exit 1");
 
         final FakeSystem.Outcome outcome = system.run(belay, "bench", "compare");
@@ -479,7 +489,7 @@ class ScriptsTest
     @Test
     void shouldBuildPeersOnlyForComparison() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
 
         system.run(belay, "demo");
         system.run(belay, "bench", "latency");
@@ -500,7 +510,7 @@ class ScriptsTest
     @Test
     void shouldRebuildPeersWhenTheyOrProductChange() throws IOException, InterruptedException
     {
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD);
         system.run(belay, "bench", "changes");
         assertEquals(2, builds(), "the product, then what it is compared with");
 
@@ -528,7 +538,7 @@ class ScriptsTest
     {
         final String simulator = system.project().resolve("scripts/belay-sim").toString();
         system.file("a/src/test/Fixture.java", "");
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).run(simulator);
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD).run(simulator);
         touch("a/src/test/Fixture.java", 5);
 
         system.run(simulator);

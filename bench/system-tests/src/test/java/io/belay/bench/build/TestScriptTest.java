@@ -45,7 +45,7 @@ class TestScriptTest
     void createSystem(@TempDir final Path directory) throws IOException
     {
         system = new FakeSystem(directory);
-        system.with("JAVA_HOME", system.javaHome("jdk", "17.0.15").toString()).program("mvn", BUILD).program("git", """
+        system.with("JAVA_HOME", system.javaHome("jdk", "25.0.3").toString()).program("mvn", BUILD).program("git", """
             case $1 in
                 merge-base) echo f00d ;;
                 diff) echo "$CHANGED" ;;

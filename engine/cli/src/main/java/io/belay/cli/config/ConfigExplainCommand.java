@@ -1,6 +1,7 @@
 package io.belay.cli.config;
 
 import java.io.PrintWriter;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -126,7 +127,7 @@ final class ConfigExplainCommand implements Callable<Integer>
             {
                 ConfiguredNode.allOf(settings).forEach((node) -> values.put(node.name(), EffectiveSettings.of(node)));
 
-                return values;
+                return Collections.unmodifiableMap(values);
             }
 
             final DriverConfig driver = ConfiguredNode.driverOf(settings);

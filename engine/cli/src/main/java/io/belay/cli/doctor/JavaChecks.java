@@ -19,7 +19,7 @@ final class JavaChecks
     /** Reports the Java version. The check always passes, because an older JVM cannot load this class. */
     static Check version()
     {
-        return Check.of("java", System.getProperty("java.version"), "17 or later");
+        return Check.of("java", System.getProperty("java.version"), "25 or later");
     }
 
     static Check opens()

@@ -371,7 +371,7 @@ final class FilesCheckCommand implements Callable<Integer>
     private void printMarket(final String market, final RecoveryPoint point, final long firstTxid, final MarketListing listing)
     {
         final String state = point.state().name().toLowerCase(Locale.ROOT);
-        counts.computeIfPresent(state, (unused, count) -> count + 1);
+        counts.computeIfPresent(state, (_, count) -> count + 1);
         counts.merge("markets", 1L, Long::sum);
         counts.merge("objects", (long)listing.size(), Long::sum);
         counts.merge("bytes", listing.bytes(), Long::sum);

@@ -76,7 +76,7 @@ final class StatusPublisher
             try
             {
                 socket.shutdownOutput();
-                final int unused = socket.getInputStream().read();
+                final int _ = socket.getInputStream().read();
             }
             catch (final SocketException ignore)
             {

@@ -156,7 +156,7 @@ public final class DriverCommand implements Callable<Integer>
     {
         try
         {
-            final DriverScheduling unused = new DriverScheduling(config);
+            final DriverScheduling _ = new DriverScheduling(config);
             DriverLaunch.requireValidOffload(config);
         }
         catch (final DriverRefusedException ex)

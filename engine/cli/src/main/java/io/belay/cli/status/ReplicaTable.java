@@ -57,7 +57,7 @@ final class ReplicaTable
     {
         if (replicas.isEmpty())
         {
-            return List.of();
+            return new ArrayList<>();
         }
 
         final List<ObservedReplica> shown =

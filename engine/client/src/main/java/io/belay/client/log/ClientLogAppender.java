@@ -200,7 +200,7 @@ public final class ClientLogAppender implements LogAppender, MarketConnection
     {
         if (null != opening)
         {
-            final CompletableFuture<Void> unused = opening.thenAccept((late) -> late.client.close());
+            final CompletableFuture<Void> _ = opening.thenAccept((late) -> late.client.close());
             opening = null;
         }
 

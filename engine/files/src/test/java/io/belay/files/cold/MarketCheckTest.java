@@ -86,7 +86,7 @@ class MarketCheckTest extends ColdRig
         {
             for (final byte[] left : new byte[][]{null, new byte[0]})
             {
-                store.objects.compute(name, (unused, bytes) -> left);
+                store.objects.compute(name, (_, bytes) -> left);
                 final RecoveryPoint point = checkOf(writer).with(writer.progress());
                 assertNotEquals(RecoveryPoint.State.OK, point.state(), name);
                 store.objects.putAll(whole);

@@ -241,6 +241,7 @@ final class Connection implements AutoCloseable
     }
 
     /** @param probeAfterNs how long to wait before probing the replicas of a shard. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean await(
         final LongPredicate condition, final Supplier<ShardConnection> probed, final long probeAfterNs, final long timeoutNs)
     {
@@ -289,6 +290,7 @@ final class Connection implements AutoCloseable
     }
 
     /** Ends a wait early. A command that may have been sent must still get a response, so that the caller can resend it. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean cancel(final LongPredicate condition)
     {
         if (condition == hasResponse)

@@ -29,8 +29,8 @@ final class StoreReplicaConnection implements AutoCloseable
     private final String responseEndpoint;
     private CopyStatus status;
     /** The KvReplicaInfo of the last status, and the one that has arrived for the next status. */
-    private Info info = Info.NONE;
-    private Info nextInfo = Info.NONE;
+    private ReplicaInfo info = ReplicaInfo.NONE;
+    private ReplicaInfo nextInfo = ReplicaInfo.NONE;
     /** Likewise, the KvShardInfo. */
     private ShardInfo shardInfo = ShardInfo.NONE;
     private ShardInfo nextShardInfo = ShardInfo.NONE;
@@ -41,10 +41,10 @@ final class StoreReplicaConnection implements AutoCloseable
     private boolean isStatusPending;
     private long statusRequestedNs;
 
-    private record Info(long instance, long presentTimestamp, int format, int newestFormat)
+    private record ReplicaInfo(long instance, long presentTimestamp, int format, int newestFormat)
     {
         /** Stands for a replica of release 4599dc31, which sends no KvReplicaInfo. */
-        static final Info NONE = new Info(0, 0, StoreFormat.OLDEST, StoreFormat.OLDEST);
+        static final ReplicaInfo NONE = new ReplicaInfo(0, 0, StoreFormat.OLDEST, StoreFormat.OLDEST);
     }
 
     /**
@@ -89,7 +89,7 @@ final class StoreReplicaConnection implements AutoCloseable
     {
         status = received;
         info = nextInfo;
-        nextInfo = Info.NONE;
+        nextInfo = ReplicaInfo.NONE;
         shardInfo = nextShardInfo;
         nextShardInfo = ShardInfo.NONE;
         isStatusPending = false;
@@ -97,7 +97,7 @@ final class StoreReplicaConnection implements AutoCloseable
 
     void onInfo(final KvReplicaInfoDecoder received)
     {
-        nextInfo = new Info(received.instance(), received.now(), received.format(), received.newestFormat());
+        nextInfo = new ReplicaInfo(received.instance(), received.now(), received.format(), received.newestFormat());
     }
 
     void onShardInfo(final KvShardInfoDecoder received)

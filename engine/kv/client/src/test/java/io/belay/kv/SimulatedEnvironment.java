@@ -22,7 +22,7 @@ public interface SimulatedEnvironment
     {
         return BelayStore.create(new BelayStore.Context(context), (copy) -> new ClientEnvironment()
         {
-            /** The client asks for the log of a shard right after its dialer. */
+            // The client asks for the log of a shard right after its dialer.
             private String lastShard;
 
             @Override

@@ -68,7 +68,7 @@ public final class FilesKeys
 
     public static void check(final Settings settings)
     {
-        final FilesKeys unused = new FilesKeys(settings);
+        final FilesKeys _ = new FilesKeys(settings);
     }
 
     private ColdConfig readCold()

@@ -135,7 +135,7 @@ public record RedisKeys(
 
     public static void check(final Settings settings)
     {
-        final RedisKeys unused = from(settings);
+        final RedisKeys _ = from(settings);
     }
 
     /** Returns whether the settings are those of a cluster, and so name all its stores. */

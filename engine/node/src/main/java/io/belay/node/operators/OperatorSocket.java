@@ -155,6 +155,7 @@ public final class OperatorSocket implements AutoCloseable
         CloseHelper.quietCloseAll(server, selector);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void onReady(final SelectionKey key) throws IOException
     {
         if (server == key.channel())

@@ -56,7 +56,7 @@ public final class ReaderRetentionFile
         }
         catch (final IOException | IllegalArgumentException | ArrayIndexOutOfBoundsException ex)
         {
-            return Map.of();
+            return new HashMap<>();
         }
 
         return kept;

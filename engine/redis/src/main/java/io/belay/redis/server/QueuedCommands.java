@@ -98,6 +98,6 @@ final class QueuedCommands
 
         final Reply result = Reply.encoded(bytes);
 
-        return new KeyCommand(command.syntax(), (keys, unused) -> result).bind(arguments);
+        return new KeyCommand(command.syntax(), (keys, _) -> result).bind(arguments);
     }
 }

@@ -26,7 +26,7 @@ final class KeyReservations
             {
                 if (reserved.contains(key))
                 {
-                    waitersByKey.computeIfAbsent(key, (unused) -> new ArrayDeque<>()).add(lane);
+                    waitersByKey.computeIfAbsent(key, (_) -> new ArrayDeque<>()).add(lane);
                     return true;
                 }
             }

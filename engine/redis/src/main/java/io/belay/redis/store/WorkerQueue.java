@@ -63,7 +63,7 @@ final class WorkerQueue<T extends WorkerQueue.Task>
 
     synchronized void add(final T task)
     {
-        waitersByShards.computeIfAbsent(task.shards(), (unused) -> new ArrayDeque<>()).add(new Waiter<>(task, ++lastNumber));
+        waitersByShards.computeIfAbsent(task.shards(), (_) -> new ArrayDeque<>()).add(new Waiter<>(task, ++lastNumber));
         startWaiters();
     }
 
@@ -117,7 +117,7 @@ final class WorkerQueue<T extends WorkerQueue.Task>
 
         final Map<String, List<Set<String>>> stalledByShard = new HashMap<>();
         started.stream().filter((task) -> isStalled(task, nowNs)).map(Task::shards).forEach((shards) ->
-            shards.forEach((shard) -> stalledByShard.computeIfAbsent(shard, (unused) -> new ArrayList<>()).add(shards)));
+            shards.forEach((shard) -> stalledByShard.computeIfAbsent(shard, (_) -> new ArrayList<>()).add(shards)));
 
         return stalledByShard.values().stream().filter((sets) -> sets.size() >= activeMax).map((sets) ->
         {

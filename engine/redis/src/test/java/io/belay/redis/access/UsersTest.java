@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -71,7 +72,7 @@ class UsersTest
     void shouldReadAFileAsEditorsSaveIt(final String encoding) throws IOException
     {
         final Users users = users(("\ufeffanna\tread-write  two #w\u00f6rds \r\n\r\n # ben\r\nanna read-only sha256:" +
-            ABC_HASH.toUpperCase(Locale.ROOT)).getBytes(encoding));
+            ABC_HASH.toUpperCase(Locale.ROOT)).getBytes(Charset.forName(encoding)));
 
         assertTrue(users.authenticate("anna", "two #w\u00f6rds".getBytes(UTF_8)).mayWrite());
         assertFalse(users.authenticate("anna", "abc".getBytes(UTF_8)).mayWrite());

@@ -36,6 +36,7 @@ class GetOrderTest
     }
 
     @Test
+    @SuppressWarnings("ListRemoveAmbiguous") // By index.
     void shouldFinishEveryGetWithRisingTimestampsHoweverTheStoreReordersOrFailsThem()
     {
         final int count = 20_000;

@@ -68,7 +68,7 @@ public final class SnapshotSender extends FileSender<SnapshotRequest>
         return new Transfer();
     }
 
-    private final class Transfer extends FileTransfer<SnapshotRequest>
+    final class Transfer extends FileTransfer<SnapshotRequest>
     {
         private ResponseCode code;
         private SnapshotReader reader;

@@ -309,6 +309,7 @@ final class MachinePlacement
     }
 
     /** Tells an operator why {@link #alignStandbys} would replace a new standby. Returns an empty string if it would not. */
+    @SuppressWarnings("TimeUnitConversionChecker") // The constant is a whole number of the larger unit.
     String assignmentWarning(final OwnerMarket market, final int standbyId)
     {
         if (MarketDefinition.NOBODY == standbyId || !market.definition.changesAutomatically() || !nodes.isAtLocalSite(standbyId))

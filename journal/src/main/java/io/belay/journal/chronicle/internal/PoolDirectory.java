@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-import com.sun.nio.file.ExtendedOpenOption;
+import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.WriteThroughFile;
@@ -56,7 +56,7 @@ final class PoolDirectory
     {
         try
         {
-            return FileChannel.open(file, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+            return FileChannel.open(file, StandardOpenOption.WRITE, DirectIo.OPTION);
         }
         catch (final IOException | UnsupportedOperationException ex)
         {

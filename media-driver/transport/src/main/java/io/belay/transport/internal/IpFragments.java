@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads the kernel's counts of IP fragments. Java 17 cannot forbid fragmentation, so only these counts reveal it. */
+/** Reads the kernel's counts of IP fragments. The sockets permit fragmentation, so only these counts reveal it. */
 public final class IpFragments
 {
     private IpFragments()

@@ -12,6 +12,7 @@ import java.util.Objects;
 import de.siegmar.fastcsv.reader.CsvCallbackHandler;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import de.siegmar.fastcsv.reader.RecordType;
 import org.agrona.collections.IntArrayList;
 
@@ -55,7 +56,8 @@ final class CsvRecords
         this.skippedLines = skippedLines;
         input = new TerminatedReader(reader);
         records = CsvReader.builder().fieldSeparator(delimiter).quoteCharacter(hasQuoting ? '"' : NO_QUOTE)
-            .trimWhitespacesAroundQuotes(true).allowExtraFields(true).allowMissingFields(true)
+            .trimWhitespacesAroundQuotes(true).extraFieldStrategy(FieldMismatchStrategy.IGNORE)
+            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
             .maxBufferSize(InputText.ROW_LENGTH_MAX).build(collector, input).iterator();
     }
 

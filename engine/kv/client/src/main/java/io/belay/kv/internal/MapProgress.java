@@ -56,7 +56,7 @@ public record MapProgress(long version, boolean isChanging, long transfer, Strin
         }
         catch (final IOException ex)
         {
-            return Set.of();
+            return new TreeSet<>();
         }
     }
 

@@ -21,6 +21,7 @@ import org.lmdbjava.EnvFlags;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.PutFlagSet;
 import org.lmdbjava.PutFlags;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
@@ -67,8 +68,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
      * well and the transaction's size is only an estimate.
      */
     private static final int FREE_SPACE_DIVISOR = 6;
-    private static final PutFlags[] NO_FLAGS = {};
-    private static final PutFlags[] APPEND_FLAGS = { PutFlags.MDB_APPEND };
+    private static final PutFlagSet NO_FLAGS = PutFlagSet.empty();
+    private static final PutFlagSet APPEND_FLAGS = PutFlagSet.of(PutFlags.MDB_APPEND);
 
     private final Path directory;
     private final long sizeBytes;
@@ -90,7 +91,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     private Txn<DirectBuffer> nextPin;
     private CompletableFuture<Void> checkpoint = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> frozen = checkpoint;
-    private PutFlags[] putFlags = NO_FLAGS;
+    private PutFlagSet putFlags = NO_FLAGS;
     private long usedBytes;
     private long randomWriteCount;
     private long writtenBytes;
@@ -100,9 +101,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         this.directory = directory;
         this.sizeBytes = sizeBytes;
         this.fsyncExecutor = fsyncExecutor;
-        env = Env.create(DirectBufferProxy.PROXY_DB).setMapSize(sizeBytes).setMaxDbs(Table.values().length)
-            .setMaxReaders(READERS_MAX)
-            .open(directory.toFile(), EnvFlags.MDB_NOSYNC, EnvFlags.MDB_WRITEMAP, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD);
+        env = Env.builder(DirectBufferProxy.PROXY_DB).mapSize(sizeBytes).maxDbs(Table.values().length).maxReaders(READERS_MAX)
+            .flags(EnvFlags.MDB_NOSYNC, EnvFlags.MDB_WRITEMAP, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD).open(directory);
         try
         {
             pageBytes = env.stat().pageSize;
@@ -110,8 +110,8 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
             final Txn<DirectBuffer> first = transaction();
             for (final Table table : Table.values())
             {
-                // The C library expects a null-terminated name.
-                tables.put(table, env.openDbi(first, (table + "\0").getBytes(US_ASCII), null, false, DbiFlags.MDB_CREATE));
+                tables.put(table, env.dbiBuilder().name(table.toString().getBytes(US_ASCII)).nativeComparator()
+                    .flags(DbiFlags.MDB_CREATE).txn(first).open());
             }
 
             measure();
@@ -145,7 +145,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
             {
                 Files.deleteIfExists(file);
                 requireFreeSpace(directory, sizeBytes);
-                Env.create(DirectBufferProxy.PROXY_DB).open(directory.toFile(), EnvFlags.MDB_NOSYNC).close();
+                Env.builder(DirectBufferProxy.PROXY_DB).flags(EnvFlags.MDB_NOSYNC).open(directory).close();
                 DurableFiles.fsync(directory.toAbsolutePath().getParent());
             }
             else
@@ -162,7 +162,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         catch (final LmdbException ex)
         {
             // LMDB's own error codes are negative; operating system errors are positive.
-            if (isNew || (ex instanceof LmdbNativeException failure && failure.getResultCode() > 0))
+            if (isNew || (ex instanceof LmdbNativeException failure && failure.resultCode() > 0))
             {
                 throw new IOException(file + " cannot be opened: " + ex.getMessage(), ex);
             }
@@ -206,7 +206,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
     public static boolean isCorruption(final Throwable failure)
     {
         return failure instanceof CorruptStoreException ||
-            (failure instanceof LmdbNativeException nativeError && nativeError.getResultCode() < 0);
+            (failure instanceof LmdbNativeException nativeError && nativeError.resultCode() < 0);
     }
 
     private Txn<DirectBuffer> transaction()
@@ -285,7 +285,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         UnsafeBuffer highest = highestKeys.get(table);
         if (null == highest)
         {
-            highest = new UnsafeBuffer(new byte[env.getMaxKeySize()]);
+            highest = new UnsafeBuffer(new byte[env.maxKeySize()]);
             highestKeys.put(table, highest);
             copyKey(pointCursor(table).last() ? pointCursor(table).key() : key, highest);
         }
@@ -371,7 +371,7 @@ public final class LmdbStore implements OrderedStore, AutoCloseable
         nextPin = env.txnRead();
         try
         {
-            final byte[] taken = Checkpoint.take(data, nextPin.getId(), pageBytes);
+            final byte[] taken = Checkpoint.take(data, nextPin.id(), pageBytes);
             checkpoint = CompletableFuture.runAsync(() -> fsyncAndStoreCheckpoint(taken), fsyncExecutor);
         }
         catch (final IOException ex)

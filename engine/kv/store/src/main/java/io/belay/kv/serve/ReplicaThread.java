@@ -108,6 +108,7 @@ final class ReplicaThread implements AutoCloseable
      *
      * @param driverClient identifies the connection to the media driver. A driver that was restarted needs a new sleeper.
      */
+    @SuppressWarnings("ReferenceEquality")
     synchronized SharedSleeper acquireSleeper(final Object driverClient, final Path driverDirectory)
     {
         if (null == newestSleeper || newestSleeper.driverClient != driverClient)
