@@ -165,6 +165,9 @@ final class WebServer
             {
                 exchange.getResponseBody().write(response.body, offset, Math.min(WRITE_BYTES, response.body.length - offset));
             }
+
+            // Closing the exchange first waits for the rest of the request's body, which may never arrive.
+            exchange.getResponseBody().flush();
         }
     }
 
