@@ -51,6 +51,16 @@ class BaselineScriptTest
         assertEquals("committed", run("cat \"$(scripts/baseline HEAD)/built\""));
     }
 
+    @Test
+    void shouldLetAReleaseBuildDespiteTheWarningsOfALaterJdk()
+    {
+        assertEquals("<arg>-g</arg>", run("""
+            mkdir .mvn; touch .mvn/maven.config; printf '<arg>-g</arg>\\n<arg>-Werror</arg>\\n' >pom.xml
+            git add .mvn pom.xml; git -c user.name=t -c user.email=t@example.com -c commit.gpgsign=false commit -qm second
+            cat "$(scripts/baseline HEAD)/../../../pom.xml"
+            """));
+    }
+
     /** The clone lacks the released commits, so a tag of the same name stands for one. */
     @ParameterizedTest
     @CsvSource({"0.1.0,05fb119", "0.2.0-1,77afd287", "0.2.0-2,4599dc31", "0.3.0,f33dd25b", "'',f33dd25b"})
