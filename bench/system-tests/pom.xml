@@ -232,6 +232,37 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The classes of earlier releases run with the LMDB that those releases include. -->
+            <id>released-lmdb</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <outputDirectory>${project.build.directory}/released-lmdb</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.lmdbjava</groupId>
+                  <artifactId>lmdbjava</artifactId>
+                  <version>0.9.3</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.lmdbjava</groupId>
+                  <artifactId>native</artifactId>
+                  <version>0.9.33-5</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- HeavySuiteTest runs these classes. -Dtest= can still select one. -->

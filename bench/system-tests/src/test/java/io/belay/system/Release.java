@@ -75,6 +75,7 @@ enum Release
     static final String POSITIONS = "places";
     /** The coordinator that runs in neither node. */
     private static final String STANDALONE_COORDINATOR = "c3";
+    private static final Path LMDB = Path.of("target", "released-lmdb").toAbsolutePath();
 
     private final String commit;
     private final String owner;
@@ -194,13 +195,19 @@ enum Release
         return ReleaseArchive.jar(file("classes.jar.xz"));
     }
 
-    /** Returns the class path for the release's commands and programs. Third-party libraries have their current versions. */
+    /**
+     * Returns the class path for the release's commands and programs. LMDB has the version that the releases include, which must
+     * open the files of the current one after a downgrade. The other third-party libraries have their current versions.
+     */
     String classPath()
     {
         final Stream<String> launchers = Stream.of(ReleaseProgramsMain.class, ChildMain.class, CommandRun.class)
             .map((type) -> Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString())).toString());
 
-        return Stream.concat(Stream.of(jar().toString(), thirdPartyLibraries()), launchers).distinct()
+        final Stream<String> jars =
+            Stream.of(jar(), LMDB.resolve("lmdbjava.jar"), LMDB.resolve("native.jar")).map(Path::toString);
+
+        return Stream.concat(Stream.concat(jars, Stream.of(thirdPartyLibraries())), launchers).distinct()
             .collect(Collectors.joining(File.pathSeparator));
     }
 
