@@ -82,6 +82,7 @@ public final class PeerCommand
         final List<String> command = new ArrayList<>();
         command.add(Jvm.JAVA);
         command.addAll(system.startsWith("aeron-cluster") ? CLUSTER_FLAGS : BOOKKEEPER_FLAGS);
+        command.add("--sun-misc-unsafe-memory-access=allow"); // As for Belay. Netty would otherwise use slower buffers.
         command.add("-jar");
         command.add(jar.toString());
 

@@ -72,7 +72,8 @@ class JavaCommandTest
     @Test
     void shouldPassTheClassArchiveOnlyToAClassPathThatItCovers()
     {
-        final JavaCommand java = new JavaCommand("java", List.of("-XX:SharedArchiveFile=a.jsa", "-Xlog:cds*=off,aot*=off"), "a.jar");
+        final JavaCommand java =
+            new JavaCommand("java", List.of("-XX:SharedArchiveFile=a.jsa", "-Xlog:cds*=off,aot*=off"), "a.jar");
 
         assertEquals(List.of("java", "-Xlog:cds*=off,aot*=off", "-jar", "b.jar"), java.with(List.of(), "b.jar").with(List.of()));
         assertTrue(java.with(List.of(), "a.jar:b.jar").with(List.of()).contains("-XX:SharedArchiveFile=a.jsa"));

@@ -12,9 +12,9 @@ import java.security.NoSuchAlgorithmException;
 
 import io.belay.journal.Sha256;
 import io.belay.journal.disk.BackgroundThread;
-import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.RegularFile;
+import io.belay.journal.disk.internal.DirectIo;
 import io.belay.support.thread.Interrupts;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;

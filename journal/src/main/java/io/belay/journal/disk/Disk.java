@@ -1,5 +1,7 @@
 package io.belay.journal.disk;
 
+import io.belay.journal.disk.internal.DirectIo;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;

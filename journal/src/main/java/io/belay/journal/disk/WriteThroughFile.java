@@ -1,5 +1,6 @@
 package io.belay.journal.disk;
 
+import io.belay.journal.disk.internal.DirectIo;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;

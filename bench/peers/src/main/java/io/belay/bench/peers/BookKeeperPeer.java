@@ -26,7 +26,7 @@ import org.apache.bookkeeper.conf.ClientConfiguration;
 public final class BookKeeperPeer
     implements Target, AsyncCallback.AddCallback
 {
-    private static final String VERSION = "4.17.2";
+    private static final String VERSION = "4.18.2";
     private static final int ENTRY_BYTES_MAX = 1 << 20;
     private static final int ADD_TIMEOUT_S = 30;
     private static final int NO_THROTTLE = 0;

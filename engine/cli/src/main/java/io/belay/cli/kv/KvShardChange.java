@@ -104,7 +104,7 @@ abstract class KvShardChange extends KvShardAction
         return 0 == count || isDryRun || isConfirmed || isConfirmedAtTerminal();
     }
 
-    /** From Java 22, there can be a console without a terminal. */
+    /** With another console provider than the default, there can be a console without a terminal. */
     @SuppressWarnings("SystemConsoleNull")
     private boolean isConfirmedAtTerminal()
     {

@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-import io.belay.journal.disk.DirectIo;
 import io.belay.journal.disk.Disk;
 import io.belay.journal.disk.HousekeepingThrottle;
 import io.belay.journal.disk.WriteThroughFile;
+import io.belay.journal.disk.internal.DirectIo;
 import org.agrona.BitUtil;
 
 /** The file operations that {@link RetiredFile} and {@link ZeroedFiles} share. Not thread-safe. */

@@ -1,4 +1,4 @@
-package io.belay.journal.disk;
+package io.belay.journal.disk.internal;
 
 import java.nio.file.OpenOption;
 

@@ -1,4 +1,4 @@
-/** The mark of a reused file. */
+/** The mark of a reused file, and the option for direct I/O. */
 @Internal
 package io.belay.journal.disk.internal;
 

@@ -29,13 +29,15 @@ public final class Jvm
         "-XX:Tier3InvocationThreshold=1000", "-XX:Tier3MinInvocationThreshold=500", "-XX:Tier3CompileThreshold=10000",
         "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
 
-    /** The product's manifest declares the same modules, but applies only with {@code -jar}. */
+    /** The access that the product's manifest and launcher grant. The manifest applies only with {@code -jar}. */
     private static final List<String> OPENS = List.of(
         "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
         "--add-opens=java.base/java.util.zip=ALL-UNNAMED",
         "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED",
         "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
+        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+        "--enable-native-access=ALL-UNNAMED",
+        "--sun-misc-unsafe-memory-access=allow");
     private static final List<String> SMALL_FLAGS = List.of(
         "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-XX:-UsePerfData", "-ea:io.belay...");
     private static final String INHERITED_PROPERTIES =
