@@ -230,7 +230,7 @@ class TestScriptTest
 
         system.with("CHANGED", "a/src/main/A.java").with("UNTRACKED", "engine/b/src/test/T.java");
         run(0, "scripts/test");
-        assertMavenGot("-Plint -Dlint.included=**/A.java,**/T.java -Dlint.excluded=(?!.*/(A.java|T.java)$).*");
+        assertMavenGot("-Plint -Dlint.included=**/A.java,**/T.java -Dlint.excluded=.*/(A[^/.]|T[^/.]|[^/AT])[^/]*");
         assertEquals(List.of(unchanged), Stream.of(changed, unchanged).filter(Files::exists).toList());
 
         run(0, "scripts/test", "--all");
