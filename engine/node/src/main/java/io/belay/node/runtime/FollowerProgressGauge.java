@@ -50,7 +50,7 @@ final class FollowerProgressGauge
         nowNs = sampleNs;
         unfedSinceNs = isUnfedSpare ? unfedSinceNs : nowNs;
         isUnfedSpare = isConfirmedSpare && !isConfirmed();
-        if (!isLagKnown())
+        if (!isReceiving())
         {
             caughtUp.reset(nowNs);
         }
@@ -72,9 +72,14 @@ final class FollowerProgressGauge
         }
     }
 
+    private boolean isReceiving()
+    {
+        return State.FOLLOWING == state || State.BEHIND == state;
+    }
+
     private boolean isLagKnown()
     {
-        return (State.FOLLOWING == state || State.BEHIND == state) && !progress.isResponseOutdated();
+        return isReceiving() && !progress.isResponseOutdated();
     }
 
     void write(final MarketTable.Row row, final int nodeId, final long txid)

@@ -65,7 +65,7 @@ class FollowerProgressGaugeTest
         progress.onResponseOutdated();
 
         assertEquals("BEHIND -1 -1", sample(3_000, 500));
-        assertEquals("BEHIND 8400 0", afterResponse(3_000, 9_000, 600));
+        assertEquals("BEHIND 8400 3000", afterResponse(3_000, 9_000, 600));
     }
 
     @Test
