@@ -116,7 +116,7 @@ huge_pages_flag()
 run_maven()
 {
     (cd "$ROOT" && MAVEN_OPTS="-Djansi.noreset=true -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:InitialRAMPercentage=6 \
-        -XX:ReservedCodeCacheSize=128m $(huge_pages_flag) ${MAVEN_OPTS:-}" \
+        -XX:ReservedCodeCacheSize=128m --sun-misc-unsafe-memory-access=allow $(huge_pages_flag) ${MAVEN_OPTS:-}" \
         JAVA_HOME=$(dirname "$(dirname "$(readlink -f "$JAVA")")") "$MAVEN" -B -ntp -Dstyle.color=never "$@" </dev/null)
 }
 
