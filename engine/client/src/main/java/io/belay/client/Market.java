@@ -62,8 +62,20 @@ public final class Market
         guard = clientCore.guard();
     }
 
+    /** The generated methods of a record would link classes at their first call, which is on the polling thread. */
     record WeakKey(long id)
     {
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof WeakKey key && id == key.id;
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return Long.hashCode(id);
+        }
     }
 
     /** Returns the id as an object that lives as long as this one. */
