@@ -107,7 +107,7 @@ is_demo_of_feature()
 #                   background threads that compete with the agents for cores.
 #   Xmx, Xmn        A small heap gives short pauses. Frames are in shared memory and mapped files, not on the heap. The state of
 #                   markets is long-lived, and while it grows, pause times are proportional to the size of the young generation.
-#   Xms             Unused heap costs nothing, whereas every heap expansion is preceded by a full collection.
+#   Xms             Unused heap costs nothing, whereas every expansion causes a full collection: see HeapGrowthMonitor.
 #   CrashOnOutOf... After a failed allocation the state of a process is unknown, and replicas are designed to recover from a
 #                   crash. ExitOnOutOfMemoryError would exit with status 3, which in Belay means a corrupt journal.
 #   TieredStop...   Coordinators, monitoring and short commands do too little work to repay the cost of the C2 compiler.

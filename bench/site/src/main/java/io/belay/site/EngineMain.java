@@ -3,6 +3,7 @@ package io.belay.site;
 import io.belay.bench.matching.MatchingEngine;
 import io.belay.bench.process.ChildMain;
 import io.belay.runner.Replica;
+import io.belay.support.process.HeapGrowthMonitor;
 import io.belay.support.thread.Daemons;
 
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ public final class EngineMain
 
     public static void main(final String[] args) throws InterruptedException
     {
+        HeapGrowthMonitor.start();
         final Replica replica = Replica.start(new Replica.Context()
             .aeronDirectoryName(Machine.DRIVER_DIRECTORY)
             .market(SiteSetup.ORDERS)

@@ -65,6 +65,7 @@ import io.belay.node.NodeRefusedException;
 import io.belay.node.cli.ExitCodes;
 import io.belay.node.status.ProductVersion;
 import io.belay.support.internal.IoErrors;
+import io.belay.support.process.HeapGrowthMonitor;
 import io.belay.support.process.OutputPipeMonitor;
 import io.belay.support.process.StandardOutput;
 import io.belay.support.process.StopSignal;
@@ -470,6 +471,7 @@ public final class Belay implements Callable<Integer>
         FatalErrors.install();
         StandardOutput.install();
         SupervisorWatch.install();
+        HeapGrowthMonitor.start();
         DevDefaults.select(args);
         ProcessLog.install(
             needsTimestamps(args) ? new TimestampingOutputStream(System.err, SystemEpochClock.INSTANCE) : System.err);
