@@ -71,7 +71,6 @@
     <log4j.version>2.26.1</log4j.version>
     <errorprone.version>2.54.0</errorprone.version>
 
-    <belay.lint>-Xlint:all,-processing,-classfile,-this-escape</belay.lint>
     <!-- The files that Checkstyle checks, and a regular expression for those that Error Prone does not. -->
     <lint.included>**/*.java</lint.included>
     <lint.excluded>none</lint.excluded>
@@ -635,7 +634,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>${belay.lint}</arg>
+                <arg>-Xlint:all,-processing,-classfile,-this-escape</arg>
                 <arg>-Werror</arg>
                 <arg>-XepDisableWarningsInGeneratedCode</arg>
                 <arg>-XepExcludedPaths:.*/generated-sources/.*|${lint.excluded}</arg>
