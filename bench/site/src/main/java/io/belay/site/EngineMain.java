@@ -18,7 +18,7 @@ public final class EngineMain
 
     public static void main(final String[] args) throws InterruptedException
     {
-        HeapGrowthMonitor.start();
+        HeapGrowthMonitor.start(); // Uncollected garbage would look like a leak.
         final Replica replica = Replica.start(new Replica.Context()
             .aeronDirectoryName(Machine.DRIVER_DIRECTORY)
             .market(SiteSetup.ORDERS)
