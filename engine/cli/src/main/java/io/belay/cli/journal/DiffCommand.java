@@ -199,7 +199,7 @@ public final class DiffCommand extends JournalCommand
         final boolean isNothing = isNothingCompared(diff);
         if (isNothing)
         {
-            note(notes, "no market is in both journals: nothing was compared");
+            note(notes, "no " + (diff.hasCommonMarket() ? "position" : "market") + " is in both journals: nothing was compared");
         }
 
         int exitCode = divergences.isEmpty() && !isNothing ? ExitCodes.OK : ExitCodes.NEGATIVE;

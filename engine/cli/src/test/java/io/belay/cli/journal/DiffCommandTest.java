@@ -277,6 +277,18 @@ class DiffCommandTest
     }
 
     @Test
+    void shouldNotCountAMarketWithDisjointRangesAsCompared()
+    {
+        append(journalA, new WalEntries("BTC-USD"), 1, 3);
+        append(journalB, new WalEntries("BTC-USD").at(5, 5, 0, WalEntries.START_MS << 16), 6, 8);
+
+        final CommandRun run = diff("--common");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.lines().get(1).matches("different markets=1 different=1 compared=0 .* laterBegun=0"), run.out());
+        assertEquals("diff: no position is in both journals: nothing was compared\n", run.err());
+    }
+
+    @Test
     void shouldPrintOneJsonObjectALine()
     {
         append(journalA, new WalEntries("BTC-USD"), 1, 1);

@@ -2,6 +2,7 @@ package io.belay.cli.journal.diff;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -77,17 +78,14 @@ public final class Diff
             return onlyCommon ? null : onlyInOne(marketId, null == inA ? b : a, null == inA ? a : b);
         }
 
-        final long first = DiffSide.firstCommon(inA, inB);
-        final long last = DiffSide.lastCommon(inA, inB);
-        if (Long.compareUnsigned(first, last) > 0)
+        if (!hasCommonPosition(marketId))
         {
-            return new Divergence(
-                marketId, Divergence.Kind.APART, first, "no position is in both journals: A has " + inA + ", B has " + inB,
-                null, null);
+            return new Divergence(marketId, Divergence.Kind.APART, DiffSide.firstCommon(inA, inB),
+                "no position is in both journals: A has " + inA + ", B has " + inB, null, null);
         }
 
         final int block = a.digests(marketId).firstDifference(b.digests(marketId));
-        final Divergence divergence = block < 0 ? null : search(marketId, block, last);
+        final Divergence divergence = block < 0 ? null : search(marketId, block, DiffSide.lastCommon(inA, inB));
 
         return null == divergence && inA.last() != inB.last() && !onlyCommon ?
             ends(marketId, inA, inB) : divergence;
@@ -187,21 +185,37 @@ public final class Diff
     }
 
     /**
-     * @return the number of markets that are in both journals.
+     * @return whether any market is in both journals.
      */
-    public long comparedMarkets()
+    public boolean hasCommonMarket()
     {
-        return marketIds().stream().filter(marketId -> null != a.span(marketId) && null != b.span(marketId)).count();
+        return !Collections.disjoint(a.spans().keySet(), b.spans().keySet());
     }
 
     /**
-     * @return the number of markets that start later in one journal, so that their first entries could not be compared.
+     * @return the number of markets of which both journals have a position.
+     */
+    public long comparedMarkets()
+    {
+        return marketIds().stream().filter(this::hasCommonPosition).count();
+    }
+
+    private boolean hasCommonPosition(final long marketId)
+    {
+        final MarketSpan inA = a.span(marketId);
+        final MarketSpan inB = b.span(marketId);
+
+        return null != inA && null != inB &&
+            Long.compareUnsigned(DiffSide.firstCommon(inA, inB), DiffSide.lastCommon(inA, inB)) <= 0;
+    }
+
+    /**
+     * @return the number of compared markets that start later in one journal, so that their first entries were left out.
      */
     public long marketsStartingLater()
     {
         return marketIds().stream()
-            .filter(marketId -> null != a.span(marketId) && null != b.span(marketId) &&
-                a.span(marketId).first() != b.span(marketId).first())
+            .filter(marketId -> hasCommonPosition(marketId) && a.span(marketId).first() != b.span(marketId).first())
             .count();
     }
 
