@@ -21,7 +21,7 @@ final class SupervisedService
     static final String STARTED = "started: ";
 
     /** A line with a message of a {@code belay} command. */
-    private static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (?!DEBUG )(.*)");
+    private static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (?!DEBUG |WARNING:? |warning: )(.*)");
 
     private static final String READY = "READY ";
     private static final long DELAY_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -71,14 +71,14 @@ final class SupervisedService
         }
     }
 
-    /** Returns the message in a line of either format, if it can explain an exit. */
+    /** Returns the message in a line of either format, if it can explain an exit. A warning may come after the cause. */
     static Optional<String> messageIn(final String line)
     {
         final Matcher message = MESSAGE.matcher(line);
 
         return message.matches() ? Optional.of(message.group(1)) :
-            JsonRecord.parse(line).filter((json) -> !"DEBUG".equals(json.level())).map(JsonRecord::message)
-                .filter((text) -> !text.startsWith(" "));
+            JsonRecord.parse(line).filter((json) -> !"DEBUG".equals(json.level()) && !"WARNING".equals(json.level()))
+                .map(JsonRecord::message).filter((text) -> !text.startsWith(" "));
     }
 
     /** Scripts wait for the supervisor's READY line, so no other line may contain that word. */

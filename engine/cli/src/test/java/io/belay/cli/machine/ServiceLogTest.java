@@ -69,8 +69,9 @@ class ServiceLogTest
     @Test
     void shouldFindTheCauseOfAnExitInBothFormats()
     {
-        final Stream<String> lines = Stream.of("belay: text", "belay: DEBUG detail",
+        final Stream<String> lines = Stream.of("belay: text", "belay: DEBUG detail", "belay: WARNING while closing",
             JsonRecord.of(LogEvent.of(Level.ERROR, "a", "json")).line(),
+            JsonRecord.of(LogEvent.of(Level.WARNING, "a", "while closing")).line(),
             JsonRecord.of(LogEvent.of(Level.DEBUG, "a", "detail")).line());
 
         assertEquals(List.of("text", "json"), lines.flatMap((line) -> SupervisedService.messageIn(line).stream()).toList());
