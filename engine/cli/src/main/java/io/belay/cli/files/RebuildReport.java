@@ -44,7 +44,12 @@ final class RebuildReport
     private final Line line;
     private final UnaryOperator<String> toByMarket;
     private final Set<ObjectName> reportedCorrupt = new HashSet<>();
-    private final Map<String, Long> plannedTxidBefore = new HashMap<>();
+    /** The plans as printed. A rebuild replaces a plan if one of its objects is corrupt or has been deleted. */
+    private final Map<String, Printed> printedPlans = new HashMap<>();
+
+    private record Printed(long txidBefore, long endTxid)
+    {
+    }
 
     /** @param toByMarket returns the value of {@code --to} that applies to a market, or null. */
     RebuildReport(final CommandLine command, final Line line, final UnaryOperator<String> toByMarket)
@@ -134,7 +139,7 @@ final class RebuildReport
             return;
         }
 
-        plannedTxidBefore.put(name, plan.txidBefore());
+        printedPlans.put(name, new Printed(plan.txidBefore(), plan.last().txid()));
         begin("plan", name);
         line.number("firstTxid", plan.txidBefore() + 1);
         line.number("storedTxid", plan.end().lastTxid());
@@ -330,10 +335,17 @@ final class RebuildReport
             }
 
             print();
-            if (market.plan().txidBefore() > plannedTxidBefore.get(market.name()))
+            final Printed printed = printedPlans.get(market.name());
+            if (market.plan().txidBefore() > printed.txidBefore())
             {
                 warn("market '" + market.name() + "' may begin later than planned, at the snapshot of txid " +
                     market.plan().txidBefore());
+            }
+
+            if (rebuilt.lastTxid() > printed.endTxid())
+            {
+                warn("WARNING market '" + market.name() + "' ends at txid " + rebuilt.lastTxid() + " instead of the planned " +
+                    printed.endTxid() + ", because a running cluster has uploaded more. To prevent that, use --to");
             }
 
             if (null != takeover && !rebuilt.hasStandby() && market.plan().lacksBeginning())

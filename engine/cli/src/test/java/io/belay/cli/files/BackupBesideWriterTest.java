@@ -4,20 +4,31 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.belay.cli.journal.output.Format;
 import io.belay.files.PublishedFilesCheck;
 import io.belay.files.cold.HistoryChoice;
 import io.belay.files.cold.MarketHistoryFixture;
 import io.belay.files.cold.MarketPlan;
 import io.belay.files.cold.MemoryStore;
+import io.belay.files.cold.Rebuild;
+import io.belay.files.cold.RebuildDirectory;
 import io.belay.files.cold.RebuildGoal;
 import io.belay.files.cold.RebuildPlan;
+import io.belay.support.internal.IoErrors;
+import io.belay.support.internal.log.Loggers;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Reads a cold tier whose writer prunes snapshots and merges segments meanwhile. */
 class BackupBesideWriterTest
@@ -83,6 +94,39 @@ class BackupBesideWriterTest
         StorePoint.findStores(plan, unknown::addAll);
 
         assertEquals(List.of(), unknown);
+    }
+
+    @Test
+    void shouldAdviseAnotherAttemptIfEveryListingIsOutdated() throws IOException
+    {
+        final String last = putMarkets();
+        store.freezeListings(true);
+        store.objects.remove(last);
+
+        final String reason = IoErrors.describe(plan(MARKETS).failures().get("first"));
+
+        assertTrue(reason.startsWith(last + ": listed, but missing") && reason.endsWith("try again"), reason);
+    }
+
+    @Test
+    void shouldWarnIfARebuildEndsAfterThePrintedPlan(@TempDir final Path directory) throws IOException
+    {
+        final String last = putMarkets();
+        final RebuildPlan plan = plan(MARKETS);
+        final StringWriter messages = new StringWriter();
+        final RebuildReport report = new RebuildReport(new CommandLine(new RebuildCommand())
+            .setOut(new PrintWriter(Writer.nullWriter())).setErr(new PrintWriter(messages)),
+            Format.TEXT.newLine(), (market) -> null);
+        report.plan(plan, List.of(), false);
+        store.objects.remove(last);
+        historyOf("first").to(45).put(store, 36, 45);
+
+        final RebuildDirectory target = new RebuildDirectory(directory);
+        report.rebuilt(plan, new Rebuild(plan, target, null, Loggers.to(report::warn), (count) -> { }).run(), null, target);
+
+        assertEquals(List.of("'first' ends at txid 43 instead of the planned 38"), messages.toString().lines()
+            .filter((line) -> line.contains("WARNING")).map((line) -> line.replaceAll(".*WARNING market |, because.*", ""))
+            .toList());
     }
 
     @Test

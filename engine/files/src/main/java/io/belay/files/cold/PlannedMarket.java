@@ -93,7 +93,8 @@ public final class PlannedMarket
             {
                 if (++listings > LISTINGS_MAX)
                 {
-                    throw ex;
+                    throw new NoSuchFileException(ex.getFile(), null, "listed, but missing when it was read. Objects were " +
+                        "missing in " + LISTINGS_MAX + " attempts: if 'belay files run' is writing to this cold tier, try again");
                 }
 
                 objects = ObjectName.list(store, MarketId.of(name), 0); // A running writer has merged or pruned the object.
