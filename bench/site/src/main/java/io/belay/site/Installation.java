@@ -53,7 +53,7 @@ record Installation(Path root)
     List<String> java(final String jar, final String mainClass, final String... arguments)
     {
         return Stream.concat(Stream.of(Jvm.JAVA, "-Xmx256m", "-Xmn8m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp",
+            "-XX:MaxHeapFreeRatio=50", "-XX:-UsePerfData", "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-cp",
             root.resolve("site").resolve(jar).toString(), mainClass), Stream.of(arguments)).toList();
     }
 

@@ -10,6 +10,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.crash.FaultLibrary;
 import io.belay.crash.SystemProgram;
 import io.belay.node.cli.ExitCodes;
+import io.belay.support.process.HeapGrowthMonitor;
 import io.belay.support.thread.Daemons;
 import org.agrona.IoUtil;
 
@@ -35,6 +36,7 @@ public final class SiteMain
     public static void main(final String[] args) throws InterruptedException
     {
         new ParentGuard(List.of());
+        HeapGrowthMonitor.start();
         try
         {
             System.exit(run(BenchJson.ofLine(args[0], SiteCommand.Plan.class)) ? ExitCodes.OK : ExitCodes.NEGATIVE);
