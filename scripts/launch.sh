@@ -17,11 +17,9 @@ fail()
     exit "$EXIT_PRECONDITION"
 }
 
-# File names, sources and output are UTF-8. Java takes the encoding of file names from the locale, which is C on a minimal system.
-case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
-    *[Uu][Tt][Ff]-8 | *[Uu][Tt][Ff]8) ;;
-    *) export LC_ALL=C.UTF-8 ;;
-esac
+# File names, sources and output are UTF-8. Java takes the encoding of file names from the locale, which is C on a minimal system,
+# and wherever the named locale is not installed, as is common after ssh.
+[ "$(locale charmap 2>&1)" = UTF-8 ] || export LC_ALL=C.UTF-8
 
 # Prints the major version of a java binary, such as 25, or nothing if it cannot be determined.
 java_release()
@@ -108,6 +106,9 @@ is_demo_of_feature()
 #   Xmx, Xmn        A small heap gives short pauses. Frames are in shared memory and mapped files, not on the heap. The state of
 #                   markets is long-lived, and while it grows, pause times are proportional to the size of the young generation.
 #   Xms             Unused heap costs nothing, whereas every expansion causes a full collection: see HeapGrowthMonitor.
+#   MaxHeapFree...  A full collection shrinks the heap to twice the live objects, instead of over three times.
+#   SweeperThre...  Newly compiled code would otherwise cause a full collection, and a failover compiles much. The JVM still
+#                   collects when the code cache is nearly full.
 #   CrashOnOutOf... After a failed allocation the state of a process is unknown, and replicas are designed to recover from a
 #                   crash. ExitOnOutOfMemoryError would exit with status 3, which in Belay means a corrupt journal.
 #   TieredStop...   Coordinators, monitoring and short commands do too little work to repay the cost of the C2 compiler.
@@ -132,11 +133,13 @@ launch()
     HEAP=-Xms256m
     YOUNG=-Xmn8m
     NICE=
+    SPAWN=
     ! is_short_command "$@" || COMPILERS=-XX:TieredStopAtLevel=1
     case ${1:-} in
         coordinator) COMPILERS=-XX:TieredStopAtLevel=1 ;;
         demo) ! is_demo_of_feature "$@" || COMPILERS=-XX:TieredStopAtLevel=1 ;;
-        dev | up) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms8m YOUNG=-Xmn2m ;; # A supervisor only waits.
+        # A supervisor only waits. It forks, because Java's default needs a helper program that an update of Java replaces.
+        dev | up) COMPILERS=-XX:TieredStopAtLevel=1 HEAP=-Xms8m YOUNG=-Xmn2m SPAWN=-Djdk.lang.Process.launchMechanism=FORK ;;
         node) YOUNG=-Xmn4m ;; # Halves the pauses while markets are created.
         redis) YOUNG=-Xmn64m ;; # The gateway allocates for each request.
         # Monitoring runs for long and should use little memory, to which the class data archive would add.
@@ -172,7 +175,8 @@ launch()
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" --sun-misc-unsafe-memory-access=allow ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
         ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off'} \
-        -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
-        $COMPILERS -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
+        -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:MaxHeapFreeRatio=50 -XX:SweeperThreshold=100 \
+        -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
+        $COMPILERS $SPAWN -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         -Dsbe.enable.precedence.checks=false ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.fixture.Child;
+import io.belay.support.process.HeapGrowthMonitor;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the class data archive with the installed launcher and a real JVM. A short class list keeps the test fast. */
+/** Tests how the installed launcher starts a real JVM. A short class list keeps the class data archive small. */
 @Timeout(value = 600, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class StartUpTest
@@ -90,6 +91,40 @@ class StartUpTest
         final List<String> missing = loaded.stream().filter((name) -> !listed.contains(name)).toList();
         assertNotEquals(List.of(), loaded);
         assertTrue(missing.size() < loaded.size() / 10, () -> "run scripts/record-classes; the list lacks " + missing);
+    }
+
+    @Test
+    void shouldUseUtf8IfTheLocaleIsNotInstalled()
+    {
+        final String output = shell("LANG=xx_XX.UTF-8 JAVA_OPTS=-Xshare:auto belay status $(printf 'Z\\303\\274rich') || :");
+
+        assertTrue(output.contains("Zürich"), output);
+    }
+
+    @Test
+    void shouldNotCollectTheHeapBecauseCodeWasCompiled()
+    {
+        final String command = "JAVA_OPTS='-Xshare:auto -XX:ReservedCodeCacheSize=24m -Xcomp -Xlog:gc %s' belay --version";
+
+        assertTrue(shell(command.formatted("-XX:SweeperThreshold=15")).contains("CodeCache GC Threshold"), "Java's default");
+        assertFalse(shell(command.formatted("")).contains("CodeCache GC"));
+    }
+
+    @Test
+    void shouldMonitorTheGrowthOfTheHeap()
+    {
+        final String output = shell("JAVA_OPTS=-Xshare:auto " + LOG_CLASSES + "belay --version");
+
+        assertTrue(output.contains(HeapGrowthMonitor.class.getName()));
+    }
+
+    /** An update of Java replaces jspawnhelper, which then refuses the JVMs that are still running. */
+    @Test
+    void shouldLetASupervisorStartServicesWithoutJavasHelperProgram()
+    {
+        final String output = shell("JAVA_OPTS='-Xshare:auto -XshowSettings:properties' belay up --help");
+
+        assertTrue(output.contains("jdk.lang.Process.launchMechanism = FORK"), output);
     }
 
     private boolean usesArchive()
