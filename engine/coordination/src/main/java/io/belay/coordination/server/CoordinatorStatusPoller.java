@@ -38,7 +38,7 @@ final class CoordinatorStatusPoller implements AutoCloseable
     private static final long REFRESH_NS_MAX = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final GroupMembers.Member member;
-    private final CoordinationState state;
+    private final int memberCount;
     /**
      * A stream to the coordinator's archive that tests reachability. The archive listens even while the coordinator is starting.
      */
@@ -46,6 +46,7 @@ final class CoordinatorStatusPoller implements AutoCloseable
     private final OutboundStream requests;
     private final List<ResponseRoute> routes = new ArrayList<>();
     private final RetryTimer retry = new RetryTimer();
+    private CoordinationState state;
     private boolean hasResponse;
     private boolean isCurrent;
     private String leaderName = "";
@@ -76,6 +77,7 @@ final class CoordinatorStatusPoller implements AutoCloseable
         final String fixedResponseEndpoint) throws IOException
     {
         this.member = member;
+        this.memberCount = memberCount;
         state = new CoordinationState(memberCount);
         final String localAddress = HostAddress.localAddressFor(endpoint);
         final String channel = Connector.requestChannel(endpoint);
@@ -149,7 +151,9 @@ final class CoordinatorStatusPoller implements AutoCloseable
         {
             if (route.request.onPart(part))
             {
-                state.restore(route.request.status(), 0, route.request.statusLength());
+                final CoordinationState received = new CoordinationState(memberCount);
+                received.restore(route.request.status(), 0, route.request.statusLength());
+                state = received;
                 leaderName = name;
                 firstPosition = isCurrent ? firstPosition : state.positionToReport();
                 isCurrent = BooleanType.T == part.current();
@@ -202,6 +206,7 @@ final class CoordinatorStatusPoller implements AutoCloseable
         return routes.stream().map((route) -> route.request.secrets()).filter(Objects::nonNull).findFirst().orElse(null);
     }
 
+    /** Returns the state in the last response. Later responses do not change it, so another thread may keep reading it. */
     CoordinationState state()
     {
         return state;

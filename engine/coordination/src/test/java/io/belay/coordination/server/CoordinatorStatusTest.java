@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.belay.coordination.CoordinatorArbiter;
+import io.belay.coordination.DegradedPermit;
 import io.belay.coordination.cluster.GroupMembers;
 import io.belay.transport.Await;
 import org.agrona.concurrent.SystemNanoClock;
@@ -67,6 +68,29 @@ class CoordinatorStatusTest
                 changes.join();
             }
         }
+    }
+
+    /** Monitoring reads the last result while another thread runs the next query. */
+    @Test
+    void shouldNotChangeAResultInALaterQuery()
+    {
+        try (Group group = new Group(3, directory).startAll();
+            CoordinatorAdminClient admin = new CoordinatorAdminClient(group.members(), group.aeronDirectory()))
+        {
+            final CoordinatorArbiter arbiter = Group.releaseForBoth(Group.arbiter(1, group.log()));
+            final CoordinatorAdminClient.CoordinatorQueryResult earlier = admin.query(TIMEOUT_NS);
+            assertEquals(List.of(false), heldPermits(earlier));
+
+            Group.acquirePermit(arbiter, Group.ALPHA);
+
+            Await.until("a query shows the permit", () -> List.of(true).equals(heldPermits(admin.query(TIMEOUT_NS))));
+            assertEquals(List.of(false), heldPermits(earlier));
+        }
+    }
+
+    private static List<Boolean> heldPermits(final CoordinatorAdminClient.CoordinatorQueryResult result)
+    {
+        return result.state().permits().values().stream().map(DegradedPermit::isHeld).toList();
     }
 
     private static int unreachableMask(final Group group)
