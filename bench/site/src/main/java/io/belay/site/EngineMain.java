@@ -3,7 +3,7 @@ package io.belay.site;
 import io.belay.bench.matching.MatchingEngine;
 import io.belay.bench.process.ChildMain;
 import io.belay.runner.Replica;
-import io.belay.support.process.HeapGrowthMonitor;
+import io.belay.support.internal.HeapGrowthMonitor;
 import io.belay.support.thread.Daemons;
 
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.belay.bench.result.BenchJson;
 import io.belay.crash.FaultLibrary;
 import io.belay.crash.SystemProgram;
 import io.belay.node.cli.ExitCodes;
-import io.belay.support.process.HeapGrowthMonitor;
+import io.belay.support.internal.HeapGrowthMonitor;
 import io.belay.support.thread.Daemons;
 import org.agrona.IoUtil;
 

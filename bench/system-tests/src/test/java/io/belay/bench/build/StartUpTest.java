@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.belay.fixture.Child;
-import io.belay.support.process.HeapGrowthMonitor;
+import io.belay.support.internal.HeapGrowthMonitor;
 import io.belay.transport.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,4 +1,4 @@
-package io.belay.support.process;
+package io.belay.support.internal;
 
 import io.belay.support.thread.Daemons;
 

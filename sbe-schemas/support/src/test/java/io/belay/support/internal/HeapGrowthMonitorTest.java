@@ -1,4 +1,4 @@
-package io.belay.support.process;
+package io.belay.support.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
