@@ -138,8 +138,9 @@ public final class ClusterPoller implements AutoCloseable
         final Map<String, NodeReport> reports = nodeClient.query(hasPolled ? POLL_TIMEOUT_NS : FIRST_POLL_TIMEOUT_NS);
         if (null != pendingQuery && (!hasPolled || pendingQuery.isDone()))
         {
-            queryResult = pendingQuery.join();
-            pendingQuery = null;
+            final CompletableFuture<CoordinatorAdminClient.CoordinatorQueryResult> query = pendingQuery;
+            pendingQuery = null; // A query that has failed must not fail later polls too.
+            queryResult = query.join();
         }
 
         hasPolled = true;
