@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
@@ -39,7 +40,8 @@ public final class RepairAgent implements Agent
     private final SharedMarketStates sharedStates;
     private final NanoClock clock;
     private final ErrorHandler errorHandler;
-    private final Map<Integer, RepairPublisher> peers = new TreeMap<>();
+    /** The task monitor reads this on its own thread, while a reload may add a node. */
+    private final Map<Integer, RepairPublisher> peers = new ConcurrentSkipListMap<>();
     private final Map<Integer, RepairSession> sessions = new TreeMap<>();
     private final List<AutoCloseable> streams = new ArrayList<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
