@@ -157,6 +157,11 @@ launch()
         "supervised files") { echo 10 >/proc/$$/autogroup; } 2>/dev/null || : ;;
     esac
 
+    case "${JVM_OPTS:-} ${JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *MinHeapFreeRatio* | *-Xminf*) SHRINK= ;; # Java does not start if the user's minimum is above this maximum.
+        *) SHRINK=-XX:MaxHeapFreeRatio=50 ;;
+    esac
+
     # The JIT compiler allocates blocks of almost 32 KiB and more. Only blocks from mmap return to the system when they are freed.
     export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-32000}"
 
@@ -175,7 +180,7 @@ launch()
     # shellcheck disable=SC2086
     exec $NICE "$JAVA" --sun-misc-unsafe-memory-access=allow ${CRASH_REPORT:+"-XX:ErrorFile=$CRASH_REPORT"} \
         ${CLASS_ARCHIVE:+"-XX:SharedArchiveFile=$CLASS_ARCHIVE" -XX:+VerifySharedSpaces '-Xlog:cds*=off,aot*=off'} \
-        -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG -XX:MaxHeapFreeRatio=50 -XX:SweeperThreshold=100 \
+        -XX:+UseSerialGC $HEAP -Xmx1g $YOUNG $SHRINK -XX:SweeperThreshold=100 \
         -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash -XX:-UsePerfData \
         $COMPILERS $SPAWN -Dchronicle.analytics.disable=true -Dfile.encoding=UTF-8 -Djdk.http.auth.tunneling.disabledSchemes= \
         -Dsbe.enable.precedence.checks=false ${JVM_OPTS:-} ${JAVA_OPTS:-} -jar "$LAUNCHED" "$@"

@@ -118,6 +118,15 @@ class StartUpTest
         assertTrue(output.contains(HeapGrowthMonitor.class.getName()));
     }
 
+    @Test
+    void shouldLimitTheFreeHeapUnlessTheUserSetsAMinimum()
+    {
+        final String command = "JAVA_OPTS='-Xshare:auto -XX:+PrintCommandLineFlags %s' belay --version";
+
+        assertTrue(shell(command.formatted("")).contains("MaxHeapFreeRatio=50"));
+        assertFalse(shell(command.formatted("-XX:MinHeapFreeRatio=60")).contains("MaxHeapFreeRatio=50"));
+    }
+
     /** An update of Java replaces jspawnhelper, which then refuses the JVMs that are still running. */
     @Test
     void shouldLetASupervisorStartServicesWithoutJavasHelperProgram()
