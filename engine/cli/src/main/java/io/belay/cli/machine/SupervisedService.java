@@ -3,9 +3,11 @@ package io.belay.cli.machine;
 import io.belay.cli.log.JsonRecord;
 import io.belay.node.cli.ExitCodes;
 import io.belay.support.child.ChildProcess;
+import io.belay.support.internal.log.LogEvent;
 import io.belay.support.thread.Interrupts;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -21,7 +23,7 @@ final class SupervisedService
     static final String STARTED = "started: ";
 
     /** A line with a message of a {@code belay} command. */
-    private static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (?!DEBUG |WARNING:? |warning: )(.*)");
+    private static final Pattern MESSAGE = Pattern.compile("belay(?: \\w+)?: (?!DEBUG )(.*)");
 
     private static final String READY = "READY ";
     private static final long DELAY_NS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
@@ -76,9 +78,13 @@ final class SupervisedService
     {
         final Matcher message = MESSAGE.matcher(line);
 
-        return message.matches() ? Optional.of(message.group(1)) :
-            JsonRecord.parse(line).filter((json) -> !"DEBUG".equals(json.level()) && !"WARNING".equals(json.level()))
-                .map(JsonRecord::message).filter((text) -> !text.startsWith(" "));
+        if (message.matches())
+        {
+            return Level.WARNING == LogEvent.ofLine(line, Level.INFO).level() ? Optional.empty() : Optional.of(message.group(1));
+        }
+
+        return JsonRecord.parse(line).filter((json) -> !"DEBUG".equals(json.level()) && !"WARNING".equals(json.level()))
+            .map(JsonRecord::message).filter((text) -> !text.startsWith(" "));
     }
 
     /** Scripts wait for the supervisor's READY line, so no other line may contain that word. */
