@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -178,9 +179,19 @@ final class FigurePages
             | Date and commit | %s, `%s` |
             | Machine | %d cores of %s, %.0f GiB%s |
             | Software | %s, %s, %s, Aeron %s |
+            | Other products | %s |
             """, first.startedAt().split("T", 2)[0], machine.gitRevision(), machine.cores(), machine.cpuModel(),
             machine.memoryBytes() / (double)(1L << 30), "none".equals(machine.virtual()) ? "" : ", " + machine.virtual(),
-            machine.kernel().split("-", 2)[0], machine.fileSystem().split(" ", 2)[0], machine.jvm(), machine.aeron());
+            machine.kernel().split("-", 2)[0], machine.fileSystem().split(" ", 2)[0], machine.jvm(), machine.aeron(),
+            peerVersions());
+    }
+
+    /** Only other products have a version among their settings. */
+    private String peerVersions()
+    {
+        return runs.values().stream().flatMap((run) -> run.settings().values().stream())
+            .map((settings) -> settings.get("version")).filter(Objects::nonNull).distinct()
+            .sorted(String.CASE_INSENSITIVE_ORDER).collect(Collectors.joining(", "));
     }
 
     private String summary()

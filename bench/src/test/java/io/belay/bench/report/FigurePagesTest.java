@@ -131,6 +131,7 @@ class FigurePagesTest
         assertTrue(page.contains("measurements:\n\n- `bench compare`: Rate against the cluster\n\nThese"), page);
         assertTrue(page.contains("targets:\n\n- `bench compare`: missed, not listed\n"), page);
         assertTrue(page.contains("| 2027-01-04, `" + COMMIT + "` |"), page);
+        assertTrue(page.contains("| Other products | Aeron Cluster 1.51.0, etcd 3.4.23 |\n"), page);
         assertFalse(page.contains("old result"), page);
         assertTrue(Files.readString(page(0)).contains("| Pause again | 493 ms |"));
 
@@ -206,7 +207,9 @@ class FigurePagesTest
             new Goal("unmeasured", 0, 0, "x", 0, 1, 1, true, Goal.UNKNOWN, "not measured"));
         final Environment machine = new Environment(2, cpu, 1L << 34, "Linux 6.18.0", "none", "none", "OpenJDK 17", List.of(),
             "data", "ext4 on /dev/vda", "write back", "dev", commit, "1.51.0");
-        BenchJson.write(new BenchFile(BenchFile.SCHEMA, "compare", "2027-01-04T05:00:00Z", "dev", 3, isQuick, machine, Map.of(),
+        final Map<String, Map<String, String>> settings = Map.of("belay", Map.of("profile", "dev"),
+            "aeron-cluster-1", Map.of("version", "Aeron Cluster 1.51.0"), "etcd-1", Map.of("version", "etcd 3.4.23"));
+        BenchJson.write(new BenchFile(BenchFile.SCHEMA, "compare", "2027-01-04T05:00:00Z", "dev", 3, isQuick, machine, settings,
             measurements, List.of(new Figure("pause", 1, 493, "ms", "pause")), goals), root.resolve(name + ".json"));
     }
 
