@@ -308,6 +308,11 @@ public final class ReplicaCycle implements StoreServer.Replica, AutoCloseable
         }
     }
 
+    boolean hasIncompleteFrame()
+    {
+        return applier.hasIncompleteFrame();
+    }
+
     /** Returns how long the thread may sleep after {@link #isUsed}, which reads only a part of the node's journal at a time. */
     long unusedSleepNs()
     {

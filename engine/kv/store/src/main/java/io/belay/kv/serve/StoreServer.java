@@ -88,6 +88,7 @@ public final class StoreServer implements AutoCloseable
     private final UnsafeBuffer state = new UnsafeBuffer(new byte[ShardState.LENGTH]);
     private InboundStream polled;
     private boolean isBusy;
+    private RuntimeException sendFailure;
     private long nowNs;
     private long sweptNs;
 
@@ -322,14 +323,31 @@ public final class StoreServer implements AutoCloseable
         }
     }
 
+    /** Results are sent in the middle of a frame, which must be applied completely. {@link #respond} reports a failure. */
     private boolean send(final ServerSession session, final int length)
     {
-        return session.replies().offer(out, 0, length);
+        try
+        {
+            return session.replies().offer(out, 0, length);
+        }
+        catch (final RuntimeException ex) // Aeron reports a lost media driver with many different exceptions.
+        {
+            sendFailure = null == sendFailure ? ex : sendFailure;
+
+            return false;
+        }
     }
 
     /** Sends the pending responses that are ready, and returns whether any client is still waiting for more than a change. */
     public boolean respond(final long timeNs)
     {
+        final RuntimeException failure = sendFailure;
+        if (null != failure)
+        {
+            sendFailure = null;
+            throw failure;
+        }
+
         nowNs = timeNs;
         isBusy = false;
         reads.beginTurns(nowNs);

@@ -58,6 +58,7 @@ public final class Applier
     private final KvPinDecoder pinFrame = new KvPinDecoder();
     private final KvTimeDecoder timeFrame = new KvTimeDecoder();
     private long conflictCount;
+    private boolean hasIncompleteFrame;
 
     /** @param listener receives the result of each command and maintenance frame after it is applied. */
     public Applier(final VersionedStore store, final Consumer<CommandResult> listener)
@@ -121,6 +122,7 @@ public final class Applier
             throw new UnknownFormatException(formatFrame.format());
         }
 
+        hasIncompleteFrame = true;
         state.epoch = epoch;
         state.position = position;
         state.txid = txid;
@@ -129,15 +131,21 @@ public final class Applier
         if (!isBundle)
         {
             onMessage(template);
-
-            return;
         }
 
-        for (int i = 0; i < commandBundle.count(); i++)
+        for (int i = 0; isBundle && i < commandBundle.count(); i++)
         {
             final DirectBuffer part = commandBundle.part(i);
             onMessage(decode(part, 0, part.capacity(), hlc, true));
         }
+
+        hasIncompleteFrame = false;
+    }
+
+    /** Returns whether an exception has interrupted a frame. The store must then be neither used nor committed. */
+    public boolean hasIncompleteFrame()
+    {
+        return hasIncompleteFrame;
     }
 
     /** Wraps the decoder of a message that is valid in the store's format and returns its template id, or else returns 0. */

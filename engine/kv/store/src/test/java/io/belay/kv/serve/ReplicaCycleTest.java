@@ -2,6 +2,8 @@ package io.belay.kv.serve;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.clock.Hlc;
@@ -11,6 +13,7 @@ import io.belay.kv.state.TestCommand;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.OpKind;
 import io.belay.sbe.kv.ResultCode;
+import io.belay.transport.TransportException;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -86,6 +89,25 @@ class ReplicaCycleTest
         assertEquals(txid + 1, replica.state.txid());
         assertEquals(0, client.statistic(Statistic.LAG_MS));
         assertTrue(client.isReplicaReady);
+    }
+
+    /** After the loss of its media driver, a replica continues with the same tables. */
+    @Test
+    void shouldApplyAWholeBundleAlthoughItsResponsesCannotBeSent()
+    {
+        final TestClient writer = Stream.generate(replica::connect).filter((each) -> TestCommand.SESSION == each.session)
+            .findFirst().orElseThrow();
+        writer.offerFailure = new TransportException("the stream is closed");
+        replica.append(TestCommand.bundle(IntStream.rangeClosed(1, 3)
+            .mapToObj((i) -> TestCommand.putting("k" + i, "v").frame(1_000 + i, replica.state.clock())).toList()));
+
+        assertSame(writer.offerFailure, assertThrows(TransportException.class, replica::doWork));
+        assertFalse(replica.cycle.hasIncompleteFrame());
+        replica.restart();
+        replica.run(100);
+
+        client.get("k3");
+        assertEquals(List.of(Map.entry("k3", "v")), client.takePage().items());
     }
 
     @Test

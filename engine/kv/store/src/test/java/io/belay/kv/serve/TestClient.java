@@ -56,6 +56,8 @@ final class TestClient implements OutboundStream
     /** False to only count the responses, which allocates nothing. */
     boolean isDecoding = true;
     int offerCount;
+    /** Unless null, each response fails with it. */
+    RuntimeException offerFailure;
     private final TestReplica replica;
     private long ticket;
 
@@ -174,6 +176,11 @@ final class TestClient implements OutboundStream
     public boolean offer(final DirectBuffer buffer, final int offset, final int length)
     {
         offerCount++;
+        if (null != offerFailure)
+        {
+            throw offerFailure;
+        }
+
         if (isReading && isDecoding)
         {
             decode(buffer, offset, length);

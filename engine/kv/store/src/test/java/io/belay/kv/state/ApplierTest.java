@@ -87,6 +87,21 @@ class ApplierTest
     }
 
     @Test
+    void shouldReportAFrameThatAnExceptionHasInterrupted()
+    {
+        final byte[] frame = TestCommand.putting("a", "2").frame(9, shard.put("a", "1"));
+        assertFalse(shard.applier.hasIncompleteFrame());
+        shard.setListener((result) ->
+        {
+            throw new IllegalStateException("a listener has failed");
+        });
+
+        assertThrows(IllegalStateException.class, () -> shard.apply(TestCommand.bundle(List.of(frame, frame))));
+
+        assertTrue(shard.applier.hasIncompleteFrame());
+    }
+
+    @Test
     void shouldSkipMalformedFrameEntirely()
     {
         final long clock = shard.put("a", "1");
