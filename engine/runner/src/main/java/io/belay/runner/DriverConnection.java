@@ -3,7 +3,6 @@ package io.belay.runner;
 import io.belay.client.BelayClient;
 import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Daemons;
-import io.belay.support.thread.Interrupts;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
@@ -58,8 +57,7 @@ final class DriverConnection implements AutoCloseable
     /** Stops the connection attempts, which must not read the driver's memory after the Aeron client has unmapped it. */
     static void stop(final ExecutorService connector)
     {
-        connector.shutdownNow();
-        Interrupts.runUninterruptibly(() -> connector.awaitTermination(2 * CLIENT_TIMEOUT_NS, TimeUnit.NANOSECONDS));
+        Daemons.stop(connector, 2 * CLIENT_TIMEOUT_NS);
     }
 
     /**

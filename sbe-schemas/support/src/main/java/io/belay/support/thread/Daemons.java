@@ -1,6 +1,8 @@
 package io.belay.support.thread;
 
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 
 /** Creates background threads that do not keep the process alive. Each is an {@link UnpinnedThread}. */
 public final class Daemons
@@ -22,5 +24,12 @@ public final class Daemons
     public static ThreadFactory factory(final String name)
     {
         return (task) -> create(name, task::run);
+    }
+
+    /** Interrupts the tasks of an executor, and waits until they have ended or the timeout has expired. */
+    public static void stop(final ExecutorService executor, final long timeoutNs)
+    {
+        executor.shutdownNow();
+        Interrupts.runUninterruptibly(() -> executor.awaitTermination(timeoutNs, TimeUnit.NANOSECONDS));
     }
 }

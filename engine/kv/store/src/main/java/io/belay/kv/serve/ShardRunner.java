@@ -48,7 +48,6 @@ final class ShardRunner
 
     final SharedDriver driver;
     final RequestQuotas quotas;
-    final Executor executor;
     final StoreSnapshotter storeSnapshotter;
     /** Completes when the replica is open and, if a media driver is running, listening for clients, or has failed. */
     final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -101,7 +100,6 @@ final class ShardRunner
         this.driver = driver;
         this.quotas = quotas;
         this.threads = threads;
-        this.executor = executor;
         this.logger = Loggers.prefixed(
             "store " + config.name() + (config.isFirstShard() ? "" : ", shard " + config.market()) + ": ", logger);
         directory = new StoreReplicaDirectory(process, config, executor, this.logger);
@@ -378,6 +376,11 @@ final class ShardRunner
         }
         catch (final RuntimeException ex)
         {
+            if (null != replica && replica.hasIncompleteFrame())
+            {
+                throw ex; // The next replica would skip the rest of that frame, so the file must be reopened at its checkpoint.
+            }
+
             // Aeron reports a lost media driver with many different exceptions.
             if (!(ex instanceof TransportException) && (LmdbStore.isCorruption(ex) || null == replica || replica.isDriverAlive()))
             {
@@ -418,6 +421,7 @@ final class ShardRunner
     {
         final boolean isUntouched = isRebuilt && openedTxid == store.state().txid();
         takeFile().close();
+        storeSnapshotter.onRebuild();
         if (mustPreserve && !isUntouched)
         {
             directory.setAside(reason);
@@ -477,6 +481,7 @@ final class ShardRunner
         final boolean hasMap = store.routing().map().length > 0;
         if (config.isFirstShard() ? !hasMap && 0 != store.routing().table().version() : hasMap)
         {
+            file.awaitCheckpoint(); // It would otherwise be written after the deletion.
             directory.discard(); // Its name would contradict the corrected list.
 
             throw MarketListCheck.wrongOrder(config,

@@ -12,6 +12,7 @@ import io.belay.kv.state.VersionedStore;
 import io.belay.kv.wire.NodeAddresses;
 import io.belay.kv.wire.StoreStreams;
 import io.belay.support.lock.LivenessLocks;
+import io.belay.support.thread.Daemons;
 import io.belay.transport.AeronStreams;
 import io.belay.transport.Channels;
 import io.belay.transport.Connector;
@@ -33,6 +34,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -45,6 +48,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
 {
     private static final LivenessLocks SHARED_LOCKS = new LivenessLocks(SharedAccess::grant);
     private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CONNECTOR_STOP_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long UNCONFIRMED_NS_MAX = TimeUnit.SECONDS.toNanos(2);
     /** While its thread works for other replicas, one without requests or new commits runs its duty cycle at this interval. */
     private static final long IDLE_CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(4);
@@ -62,6 +66,8 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     private final ReplicaThread.SharedSleeper threadSleeper;
     private final Sleeper sleeper;
     private final Streams streams;
+    /** Runs the log's connection attempts. They read the driver's memory, so they must end before {@link #aeron} is closed. */
+    private final ExecutorService connector = Executors.newCachedThreadPool(Daemons.factory("belay-kv connect"));
     private final ClientLogAppender log;
     private final ReplicaCycle cycle;
     private final YieldThrottle yieldThrottle = new YieldThrottle(Thread::yield, SystemNanoClock.INSTANCE);
@@ -92,7 +98,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
         final Path driverDirectory = Path.of(process.driverDirectory());
         threadSleeper = null == thread ? null : thread.acquireSleeper(aeron, driverDirectory);
         sleeper = null == thread ? Sleeper.ofPollingAgent(driverDirectory) : threadSleeper.newReplicaSleeper();
-        log = new ClientLogAppender(this::target, shardRunner.executor);
+        log = new ClientLogAppender(this::target, connector);
         streams = aeron.ofThread(sleeper);
         final ReplicaCycle.Identity identity =
             new ReplicaCycle.Identity(process.node(), process.nodes(), -1 - (new SecureRandom().nextLong() >>> 2));
@@ -158,6 +164,11 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     boolean isDriverAlive()
     {
         return aeron.isDriverAlive() && !aeron.hasEnded();
+    }
+
+    boolean hasIncompleteFrame()
+    {
+        return cycle.hasIncompleteFrame();
     }
 
     /** Waits while the replica's thread runs its duty cycles, until a condition is met. That thread tests the condition. */
@@ -349,7 +360,7 @@ final class StoreReplica implements ReplicaCycle.Host, AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(cycle, log, localRequests, remoteRequests, sleeper, threadSleeper,
-            () -> shardRunner.driver.release(aeron), registrationLock);
+        CloseHelper.quietCloseAll(cycle, log, () -> Daemons.stop(connector, CONNECTOR_STOP_NS), localRequests, remoteRequests,
+            sleeper, threadSleeper, () -> shardRunner.driver.release(aeron), registrationLock);
     }
 }

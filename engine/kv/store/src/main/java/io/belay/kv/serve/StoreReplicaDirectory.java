@@ -46,6 +46,8 @@ final class StoreReplicaDirectory
     static final String ATTEMPTS_FILE = "opening";
     /** The temporary file of release 4599dc31. */
     private static final String OLD_STREAM_FILE = "snapshot.tmp";
+    /** Not the same as {@link #streamFile}, which another thread may be uploading while the store is defragmented. */
+    private static final String DEFRAGMENT_FILE = "defragment.tmp";
 
     private final Path directory;
     private final StoreConfig config;
@@ -73,7 +75,7 @@ final class StoreReplicaDirectory
         return LmdbStore.existsIn(directory);
     }
 
-    /** Returns the temporary file to which the store is serialised. */
+    /** Returns the temporary file to which a snapshot is written. */
     Path streamFile()
     {
         return directory.resolve("snapshot.next");
@@ -103,6 +105,7 @@ final class StoreReplicaDirectory
     LmdbStore open() throws IOException
     {
         Files.deleteIfExists(streamFile());
+        Files.deleteIfExists(directory.resolve(DEFRAGMENT_FILE));
         if (Files.isRegularFile(directory.resolve(OLD_STREAM_FILE)))
         {
             Files.delete(directory.resolve(OLD_STREAM_FILE));
@@ -120,15 +123,17 @@ final class StoreReplicaDirectory
             store = openVerified();
         }
 
-        final StoredSnapshot newest = store.cursor(Table.STATE).first() ? null : newestSnapshot();
-        if (null != newest)
-        {
-            store.close();
-            store = restore(newest);
-        }
-
         try
         {
+            final StoredSnapshot newest = store.cursor(Table.STATE).first() ? null : newestSnapshot();
+            if (null != newest)
+            {
+                final LmdbStore empty = store;
+                store = null;
+                empty.close();
+                store = restore(newest);
+            }
+
             if (StoreStream.stateOf(store, marketId).isUpgraded())
             {
                 lockOutOldRelease();
@@ -138,7 +143,7 @@ final class StoreReplicaDirectory
         }
         catch (final IOException | RuntimeException ex)
         {
-            store.close();
+            CloseHelper.quietClose(store);
             throw ex;
         }
     }
@@ -277,7 +282,12 @@ final class StoreReplicaDirectory
     /** Serialises frozen tables to {@link #streamFile} and closes them. May be called from any thread. */
     ShardState writeStream(final FrozenTables tables, final long usedBytes) throws IOException
     {
-        try (tables; OutputStream out = Files.newOutputStream(streamFile()))
+        return write(tables, usedBytes, streamFile());
+    }
+
+    private ShardState write(final FrozenTables tables, final long usedBytes, final Path file) throws IOException
+    {
+        try (tables; OutputStream out = Files.newOutputStream(file))
         {
             LmdbStore.requireFreeSpace(directory, usedBytes);
 
@@ -288,18 +298,19 @@ final class StoreReplicaDirectory
     /** Closes a store whose free pages are too fragmented, and rewrites it from its last commit. */
     LmdbStore repack(final LmdbStore store, final long usedBytes) throws IOException
     {
+        final Path file = directory.resolve(DEFRAGMENT_FILE);
         try (store)
         {
-            writeStream(store.freeze(), usedBytes);
+            write(store.freeze(), usedBytes, file);
         }
 
-        try (InputStream in = Files.newInputStream(streamFile()))
+        try (InputStream in = Files.newInputStream(file))
         {
             return load(in);
         }
         finally
         {
-            Files.delete(streamFile());
+            Files.delete(file);
         }
     }
 

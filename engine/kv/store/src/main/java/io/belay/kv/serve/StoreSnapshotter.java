@@ -111,6 +111,12 @@ final class StoreSnapshotter
         return false;
     }
 
+    /** Ignores the failure of a snapshot that is in progress, because it says nothing about the replica's new file. */
+    void onRebuild()
+    {
+        running = running.exceptionally((failure) -> null);
+    }
+
     private void onFailure(final Throwable failure, final long nowNs)
     {
         running = CompletableFuture.completedFuture(null);

@@ -1,6 +1,7 @@
 package io.belay.kv.serve;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -199,6 +200,23 @@ class StoreReplicaDirectoryTest
         assertTrue(snapshotFaults < 200, snapshotFaults + " major faults");
     }
 
+    /** The tables of a snapshot are closed before its upload begins, so the store can be defragmented during the upload. */
+    @Test
+    void shouldNotChangeTheFileOfASnapshotWhileDefragmenting() throws IOException
+    {
+        shard.put("a", "in the snapshot");
+        shard.store.commit();
+        folder.writeStream(file.freeze(), 0);
+        final byte[] snapshot = Files.readAllBytes(folder.streamFile());
+        shard.put("b", "after the snapshot");
+        shard.store.commit();
+
+        file = folder.repack(file, shard.state.used());
+
+        assertArrayEquals(snapshot, Files.readAllBytes(folder.streamFile()));
+        assertEquals("after the snapshot", new TestShard(file).get("b"));
+    }
+
     private TestShard.Response apply(final byte[] frame) throws IOException
     {
         final Deque<byte[]> log = new ArrayDeque<>(List.of(frame));
@@ -376,6 +394,6 @@ class StoreReplicaDirectoryTest
 
         assertEquals(1, packCount);
         emptied.forEach((key) -> assertEquals("", shard.get(key)));
-        assertFalse(Files.exists(folder.streamFile()));
+        assertFalse(Files.exists(folder.streamFile().resolveSibling("defragment.tmp")));
     }
 }
