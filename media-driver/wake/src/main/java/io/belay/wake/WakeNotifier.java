@@ -1,10 +1,12 @@
 package io.belay.wake;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 
 import org.agrona.CloseHelper;
 
@@ -48,8 +50,14 @@ final class WakeNotifier implements AutoCloseable
         }
         catch (final IOException ex)
         {
-            return false;
+            return !provesDeath(ex, table, id);
         }
+    }
+
+    /** A connection to a living thread can fail too: its accept backlog is full, or this process has no free descriptor. */
+    private static boolean provesDeath(final IOException connectFailure, final WakeTable table, final long id)
+    {
+        return connectFailure instanceof ConnectException || Files.notExists(table.socketPath(id));
     }
 
     /** Wakes the sleeping threads among a bit set of slots. The caller must issue a full fence after writing its messages. */
@@ -85,20 +93,25 @@ final class WakeNotifier implements AutoCloseable
             return; // The thread has exited.
         }
 
+        final boolean isConnected = null != connections[slot] && ids[slot] == id;
         try
         {
-            if (null == connections[slot] || ids[slot] != id)
+            if (isConnected)
             {
-                connect(slot, id); // Connecting also wakes the thread.
+                connections[slot].write(signal.clear()); // Never blocks. If the socket is full, a signal is already pending.
             }
             else
             {
-                connections[slot].write(signal.clear()); // Never blocks. If the socket is full, a signal is already pending.
+                connect(slot, id); // Connecting also wakes the thread. If its accept backlog is full, it has already been woken.
             }
         }
         catch (final IOException ex)
         {
-            table.free(slot, id); // The thread that owned the slot is dead.
+            if (isConnected || provesDeath(ex, table, id))
+            {
+                table.free(slot, id);
+            }
+
             CloseHelper.quietClose(connections[slot]);
             connections[slot] = null;
         }
@@ -112,7 +125,7 @@ final class WakeNotifier implements AutoCloseable
         connections[slot].configureBlocking(false);
         if (!connections[slot].connect(UnixDomainSocketAddress.of(table.socketPath(id))))
         {
-            ids[slot] = 0; // The accept backlog is full, so the thread has already been woken.
+            ids[slot] = 0; // The connection is still pending, so the next signal makes a new one.
         }
     }
 

@@ -39,6 +39,29 @@ class WakeNotifierTest
         }
     }
 
+    /** A thread that never sleeps accepts no connections. */
+    @Test
+    void shouldKeepTheSlotOfAThreadWhoseAcceptBacklogIsFull(@TempDir final Path directory) throws IOException
+    {
+        final WakeTable table = WakeTable.open(directory);
+        final int slot;
+        try (WakeNotifier notifier = new WakeNotifier(table, true); WakeSignal _ = new WakeSignal(table.socketPath(1)))
+        {
+            slot = table.allocateSlot(1);
+            for (int i = 0; i < 200; i++)
+            {
+                WakeNotifier.freeDeadSlots(table);
+            }
+
+            assertEquals(1, table.id(slot));
+            wake(table, notifier, slot, 2);
+            assertEquals(1, table.id(slot));
+        }
+
+        WakeNotifier.freeDeadSlots(table);
+        assertEquals(0, table.id(slot));
+    }
+
     private static int register(final WakeTable table, final ServerSocketChannel socket, final long id) throws IOException
     {
         socket.bind(UnixDomainSocketAddress.of(table.socketPath(id)));
