@@ -93,6 +93,8 @@ public final class BelayReader implements AutoCloseable
     private final ReaderDirectory directory;
     private final BelayDriver driver;
     private final CallGuard guard = new CallGuard("BelayReader", this::release);
+    /** Keeps a close by another thread from unmapping the log under the getters, which do not enter the guard. */
+    private final Object getterLock = new Object();
     private final ClosableHandler closable = new ClosableHandler(guard);
     private boolean isCloseReported;
     private volatile boolean isWakeUpRequested;
@@ -436,7 +438,10 @@ public final class BelayReader implements AutoCloseable
      */
     public String nodeName()
     {
-        return guard.isClosing() ? "" : source.nodeName();
+        synchronized (getterLock)
+        {
+            return guard.isClosing() ? "" : source.nodeName();
+        }
     }
 
     /**
@@ -449,7 +454,10 @@ public final class BelayReader implements AutoCloseable
      */
     public boolean isCaughtUp()
     {
-        return !guard.isClosing() && isPollComplete && source.isAtHead();
+        synchronized (getterLock)
+        {
+            return !guard.isClosing() && isPollComplete && source.isAtHead();
+        }
     }
 
     /**
@@ -461,7 +469,10 @@ public final class BelayReader implements AutoCloseable
      */
     public boolean isLocalNodeStale()
     {
-        return !guard.isClosing() && source.isStale();
+        synchronized (getterLock)
+        {
+            return !guard.isClosing() && source.isStale();
+        }
     }
 
     /**
@@ -477,7 +488,10 @@ public final class BelayReader implements AutoCloseable
      */
     public long lagFrames()
     {
-        return guard.isClosing() ? UNKNOWN_LAG : source.lagFrames();
+        synchronized (getterLock)
+        {
+            return guard.isClosing() ? UNKNOWN_LAG : source.lagFrames();
+        }
     }
 
     /**
@@ -526,7 +540,12 @@ public final class BelayReader implements AutoCloseable
 
     private void release()
     {
-        CloseHelper.quietCloseAll(source, directory, driver);
+        synchronized (getterLock)
+        {
+            CloseHelper.quietClose(source);
+        }
+
+        CloseHelper.quietCloseAll(directory, driver);
         ReaderStatusWriter.flushWarnings();
     }
 

@@ -143,6 +143,27 @@ class LocalLogTest
     }
 
     @Test
+    void shouldReportTheLagWhileAnotherThreadClosesTheReader() throws InterruptedException
+    {
+        for (int round = 0; round < 300; round++)
+        {
+            writer.heartbeat();
+            final BelayReader reader = BelayReader.connect(new BelayReader.Context().aeronDirectoryName(directory.toString()));
+            reader.poll((frame) -> {}, 1);
+            final Thread closer = new Thread(reader::close);
+            closer.start();
+            while (reader.isOpen())
+            {
+                assertTrue(reader.lagFrames() >= BelayReader.UNKNOWN_LAG);
+                reader.isCaughtUp();
+            }
+
+            closer.join();
+            assertEquals(BelayReader.UNKNOWN_LAG, reader.lagFrames());
+        }
+    }
+
+    @Test
     @Timeout(60)
     void shouldEndTheWaitOfAReaderThatIsWoken() throws InterruptedException
     {
