@@ -285,6 +285,18 @@ final class BlockingCalls
      */
     Outcome append(final Market market, final DirectBuffer buffer, final int offset, final int length)
     {
+        try
+        {
+            return appendAndRetry(market, buffer, offset, length);
+        }
+        finally
+        {
+            outcomeDispatcher.await(0);
+        }
+    }
+
+    private Outcome appendAndRetry(final Market market, final DirectBuffer buffer, final int offset, final int length)
+    {
         clientCore.end().requireOpen();
         clientCore.requireNotCancelled("nothing was appended");
         final long startNs = clock.nanoTime();
@@ -316,6 +328,7 @@ final class BlockingCalls
                     return last.isDurable() || null == unknown ? last : unknown;
                 }
 
+                outcomeDispatcher.retain(unknown);
                 pause(Math.min(retryNs, deadlineNs - clock.nanoTime()));
                 retryNs = Math.min(2 * retryNs, RETRY_NS_MAX);
             }
@@ -367,30 +380,23 @@ final class BlockingCalls
         final Session sentTo = market.ownerLocation().session();
         outcomeDispatcher.await(sequence);
         context.idleStrategy.reset();
-        try
+        int count = clientCore.poll();
+        while (null == outcomeDispatcher.awaited())
         {
-            int count = clientCore.poll();
-            while (null == outcomeDispatcher.awaited())
+            context.idleStrategy.idle(count);
+            count = clientCore.poll();
+            final Session present = market.ownerLocation().session();
+            if (null == outcomeDispatcher.awaited() && null != present && present != sentTo)
             {
-                context.idleStrategy.idle(count);
-                count = clientCore.poll();
-                final Session present = market.ownerLocation().session();
-                if (null == outcomeDispatcher.awaited() && null != present && present != sentTo)
-                {
-                    outcomeDispatcher.abandonAwaited(clock.nanoTime());
-                }
-
-                if (null == outcomeDispatcher.awaited() && clientCore.isCancelled())
-                {
-                    outcomeDispatcher.cancelAwaited(clock.nanoTime());
-                }
+                outcomeDispatcher.abandonAwaited(clock.nanoTime());
             }
 
-            return outcomeDispatcher.awaited();
+            if (null == outcomeDispatcher.awaited() && clientCore.isCancelled())
+            {
+                outcomeDispatcher.cancelAwaited(clock.nanoTime());
+            }
         }
-        finally
-        {
-            outcomeDispatcher.await(0);
-        }
+
+        return outcomeDispatcher.awaited();
     }
 }

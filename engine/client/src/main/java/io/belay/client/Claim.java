@@ -3,11 +3,15 @@ package io.belay.client;
 import io.belay.transport.TransportException;
 import org.agrona.MutableDirectBuffer;
 
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
  * The client's open claim: an append that the caller writes directly into the stream's buffer. There is at most one.
  */
 final class Claim
 {
+    /** The thread that has opened the claim, until its last access to the claimed memory. */
+    private final AtomicReference<Thread> writer = new AtomicReference<>();
     private Market market;
     private Session session;
     private int length;
@@ -15,6 +19,18 @@ final class Claim
     boolean isOpen()
     {
         return null != market;
+    }
+
+    /**
+     * Returns whether another thread may still access the claimed memory. Thread-safe. A writer that waits without a timeout does
+     * not count, because it may be waiting for the caller, which holds the lock of the Aeron client.
+     */
+    boolean isBeingWritten()
+    {
+        final Thread thread = writer.getAcquire();
+        final Thread.State state = null == thread || Thread.currentThread() == thread ? null : thread.getState();
+
+        return null != state && Thread.State.WAITING != state && Thread.State.TERMINATED != state;
     }
 
     /** Claims space in the stream to the market's owner. Returns false on back pressure or if the stream is lost. */
@@ -35,6 +51,7 @@ final class Claim
 
             return false;
         }
+        writer.setRelease(Thread.currentThread());
         market = claimedMarket;
         session = owner;
         length = claimedLength;
@@ -76,6 +93,10 @@ final class Claim
         {
             throw lost(ex);
         }
+        finally
+        {
+            writer.setRelease(null);
+        }
     }
 
     void abort(final Market claimedMarket)
@@ -88,6 +109,10 @@ final class Claim
         catch (final TransportException ex)
         {
             throw lost(ex);
+        }
+        finally
+        {
+            writer.setRelease(null);
         }
     }
 
@@ -103,6 +128,7 @@ final class Claim
 
                 return true;
             });
+            writer.setRelease(null);
         }
     }
 

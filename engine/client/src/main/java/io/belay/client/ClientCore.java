@@ -61,6 +61,7 @@ final class ClientCore implements Session.Listener
         outcomeDispatcher =
             new OutcomeDispatcher(context, inFlight, autoResender, new ExplicitRetries(context.resendBufferLength));
         blocking = new BlockingCalls(this, context, clock, outcomeDispatcher);
+        nodes.delayUnmappingWhile(claim::isBeingWritten);
     }
 
     /** Returns the directory of the client's media driver. */
@@ -206,6 +207,7 @@ final class ClientCore implements Session.Listener
             {
                 runTimers(clock.nanoTime());
             }
+            outcomeDispatcher.deliverAwaitedIfFailed();
             flush(); // Handlers may have appended during this poll.
         }
         finally

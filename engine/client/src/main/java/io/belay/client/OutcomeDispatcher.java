@@ -282,6 +282,24 @@ final class OutcomeDispatcher
         return awaited;
     }
 
+    /** Keeps an outcome, or null, that the blocking call will return unless a retry has a better one. Diverts nothing. */
+    void retain(final Outcome unreturned)
+    {
+        awaitedSequence = 0;
+        awaited = unreturned;
+    }
+
+    /** If a handler has thrown, the blocking call will not return, so the outcome that was kept for it goes to the handler. */
+    void deliverAwaitedIfFailed()
+    {
+        if (null != failure && null != awaited)
+        {
+            final Outcome unreturned = awaited;
+            await(0);
+            callHandler(unreturned);
+        }
+    }
+
     /** Returns whether a handler has thrown. Delivery is suspended until the exception has been rethrown to the caller. */
     boolean hasFailed()
     {
@@ -351,9 +369,14 @@ final class OutcomeDispatcher
             return;
         }
 
+        callHandler(outcome);
+    }
+
+    private void callHandler(final Outcome completed)
+    {
         try
         {
-            handler.onOutcome(outcome);
+            handler.onOutcome(completed);
         }
         catch (final RuntimeException | Error ex)
         {

@@ -751,6 +751,63 @@ class BelayClientTest
     }
 
     @Test
+    void shouldDeliverAwaitedOutcomeToHandlerThatThrowsLaterInTheSamePoll()
+    {
+        final List<Long> delivered = new ArrayList<>();
+        final Market market = connectWithThrowingHandler(delivered);
+        rig.append(market, 8);
+        rig.onIdle = () ->
+        {
+            if (2 == node.appends.size())
+            {
+                node.durable(2, BTC);
+                node.durable(1, BTC);
+            }
+        };
+
+        assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 8));
+
+        assertEquals(List.of(1L, 2L), delivered);
+    }
+
+    @Test
+    void shouldDeliverUnknownOutcomeToHandlerThatThrowsBeforeTheRetry()
+    {
+        final List<Long> delivered = new ArrayList<>();
+        final Market market = connectWithThrowingHandler(delivered);
+        rig.append(market, 8);
+        rig.onIdle = () ->
+        {
+            if (!rig.parkedNs.isEmpty())
+            {
+                node.durable(1, BTC);
+            }
+            else if (2 == node.appends.size())
+            {
+                node.outcome(FakeNode.UNKNOWN, 0, 2, BTC);
+            }
+        };
+
+        assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 8));
+
+        assertEquals(List.of(1L, 2L), delivered);
+    }
+
+    private Market connectWithThrowingHandler(final List<Long> delivered)
+    {
+        rig.context.outcomeHandler((outcome) ->
+        {
+            delivered.add(outcome.clientSequence());
+            if (1 == outcome.clientSequence())
+            {
+                throw new IllegalStateException("mine");
+            }
+        });
+
+        return rig.connect().market();
+    }
+
+    @Test
     void shouldRetryWhileThereIsNoQuorum()
     {
         final Market market = rig.connect().market();

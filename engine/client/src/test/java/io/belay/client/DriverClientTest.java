@@ -303,6 +303,36 @@ class DriverClientTest
         }
     }
 
+    /** A breakpoint between a claim and its commit has this effect. Access to an unmapped claim would crash the JVM. */
+    @Test
+    void shouldKeepAnOpenClaimMappedWhenDriverDies() throws InterruptedException
+    {
+        startNode();
+        try (BelayClient client = BelayClient.connect(context()))
+        {
+            final Market market = client.market("BTC-USD");
+            assertEquals(1, market.claim(8));
+            stopNode();
+            driver.close();
+            Await.until("the client detects the loss of the driver", () ->
+            {
+                client.poll();
+
+                return !client.isUsable() && errors.stream().anyMatch(AeronStreams::isDriverLost);
+            });
+
+            final long startNs = System.nanoTime();
+            Await.until("the claim has been written to for longer than Aeron's buffers usually stay mapped", () ->
+            {
+                market.buffer().putLong(market.offset(), startNs);
+
+                return System.nanoTime() - startNs > TimeUnit.MILLISECONDS.toNanos(1500);
+            });
+
+            assertEquals(BelayException.Code.NODE_LOST, assertThrows(BelayException.class, market::commit).code());
+        }
+    }
+
     @Test
     void shouldNotCloseStreamsOwnedByCaller()
     {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 import io.aeron.Aeron;
 import io.aeron.CommonContext;
@@ -30,15 +31,33 @@ public final class DriverNodes implements Nodes
     private static final int RESPONSE_STREAM_BIT = 0x4000_0000;
 
     private final AeronStreams streams;
-    private final boolean ownsStreams;
+    /** Null if the streams belong to the caller. */
+    private final OwnStreamsListener ownStreams;
     private final long driverWaitNs;
     /** Created on first use, because it needs a slot of the wake table only if {@link #idleStrategy} is called. */
     private Sleeper sleeper;
 
-    private DriverNodes(final AeronStreams streams, final boolean ownsStreams, final long driverWaitNs)
+    private static final class OwnStreamsListener implements DriverListener
+    {
+        private volatile BooleanSupplier isInUse = () -> false;
+
+        @Override
+        public void onDriverLost(final Throwable cause)
+        {
+            Loggers.debugHandler(DriverNodes.class).onError(cause);
+        }
+
+        @Override
+        public boolean isAtWork()
+        {
+            return isInUse.getAsBoolean();
+        }
+    }
+
+    private DriverNodes(final AeronStreams streams, final OwnStreamsListener ownStreams, final long driverWaitNs)
     {
         this.streams = streams;
-        this.ownsStreams = ownsStreams;
+        this.ownStreams = ownStreams;
         this.driverWaitNs = driverWaitNs;
     }
 
@@ -51,7 +70,7 @@ public final class DriverNodes implements Nodes
      */
     public static DriverNodes connect(final NodeSearch search)
     {
-        return null == search.streams() ? connectToDriver(search) : new DriverNodes(search.streams(), false, 0);
+        return null == search.streams() ? connectToDriver(search) : new DriverNodes(search.streams(), null, 0);
     }
 
     /** Returns how long {@link #connect} has waited for the driver to start, in nanoseconds. */
@@ -193,6 +212,15 @@ public final class DriverNodes implements Nodes
     }
 
     @Override
+    public void delayUnmappingWhile(final BooleanSupplier isInUse)
+    {
+        if (null != ownStreams)
+        {
+            ownStreams.isInUse = isInUse;
+        }
+    }
+
+    @Override
     public boolean isDriverAlive()
     {
         return streams.isDriverAlive();
@@ -220,7 +248,7 @@ public final class DriverNodes implements Nodes
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(ownsStreams ? streams : null, sleeper);
+        CloseHelper.quietCloseAll(null != ownStreams ? streams : null, sleeper);
     }
 
     private String directory()
@@ -282,8 +310,9 @@ public final class DriverNodes implements Nodes
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
 
-            return new DriverNodes(AeronStreams.connect(context, time, search.errorHandler(),
-                Loggers.debugHandler(DriverNodes.class)::onError), true, waitedNs);
+            final OwnStreamsListener listener = new OwnStreamsListener();
+
+            return new DriverNodes(AeronStreams.connect(context, time, search.errorHandler(), listener), listener, waitedNs);
         }
         catch (final AeronException ex)
         {

@@ -1,6 +1,7 @@
 package io.belay.transport;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The nodes that a client can reach: those on its own machine and, if enabled, remote ones.
@@ -48,6 +49,14 @@ public interface Nodes extends AutoCloseable
     default boolean wasPaused()
     {
         return false;
+    }
+
+    /**
+     * Keeps the streams' buffers mapped after the loss of the media driver, for as long as a condition is true. Another thread
+     * polls the condition. Has no effect on streams that the application has supplied.
+     */
+    default void delayUnmappingWhile(final BooleanSupplier isInUse)
+    {
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.aeron.exceptions.AeronException;
@@ -179,6 +180,12 @@ public final class ReachableNodes implements Nodes
     public int claimLengthMax()
     {
         return RemoteNode.MTU_BYTES - FRAGMENT_HEADER_BYTES;
+    }
+
+    @Override
+    public void delayUnmappingWhile(final BooleanSupplier isInUse)
+    {
+        local.delayUnmappingWhile(isInUse);
     }
 
     @Override
