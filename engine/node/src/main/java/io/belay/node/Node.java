@@ -375,6 +375,7 @@ public final class Node implements AutoCloseable
             config.directory(), config.self().id(), config.self().name(), instance, aeronDirectory, epochClock.time()));
         closeables.push(mark::markClosed);
         final NodeErrors errors = new NodeErrors(mark.errors(), epochClock, log);
+        closeables.push(errors::stopRecording); // A thread that is blocked in the name service can outlive the node.
         warn(journal);
         closeables.push(() -> coordinator.reportTo(null));
         coordinator.start(errors);

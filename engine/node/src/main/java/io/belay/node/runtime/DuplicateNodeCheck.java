@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.aeron.Aeron;
+import io.aeron.exceptions.AeronException;
 import io.belay.node.NodeConfig;
 import io.belay.node.NodeCounters;
 import io.belay.node.NodeFailure;
@@ -38,6 +39,7 @@ public final class DuplicateNodeCheck
     /** The time to wait in addition to the driver's client liveness timeout. */
     private static final long GRACE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private final Aeron aeron;
     private final CountersReader counters;
     private final DriverClients clients;
     private final NodeConfig.NodeAddress self;
@@ -59,6 +61,7 @@ public final class DuplicateNodeCheck
         final System.Logger log,
         final Runnable heartbeat)
     {
+        this.aeron = aeron;
         counters = aeron.countersReader();
         clients = new DriverClients(aeron);
         this.self = self;
@@ -93,6 +96,11 @@ public final class DuplicateNodeCheck
         boolean isLogged = false;
         while (!earlier.isEmpty())
         {
+            if (aeron.isClosed()) // Its counters are about to be unmapped.
+            {
+                throw new AeronException("the media driver was lost while waiting for it to time out another node");
+            }
+
             final long waitedNs = System.nanoTime() - startNs;
             checkDuplicates(earlier, waitedNs);
             if (!earlier.isEmpty() && !isLogged && waitedNs > LOG_AFTER_NS)

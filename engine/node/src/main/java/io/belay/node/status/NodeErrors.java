@@ -76,13 +76,19 @@ public final class NodeErrors implements ClearableErrorHandler
     /** Empties the log when it is full, because the status must show new errors rather than the first ones. */
     private synchronized void record(final Throwable error)
     {
-        if (!log.record(error))
+        if (null != log && !log.record(error))
         {
             buffer.putIntVolatile(DistinctErrorLog.LENGTH_OFFSET, 0);
             buffer.setMemory(0, buffer.capacity(), (byte)0);
             log = new DistinctErrorLog(buffer, clock);
             log.record(error);
         }
+    }
+
+    /** Stops writing to the buffer, so that it can be unmapped. Later errors are only logged. Thread-safe. */
+    public synchronized void stopRecording()
+    {
+        log = null;
     }
 
     /** Logs that an error condition has ended. If the error recurs, it is printed again. */

@@ -36,6 +36,20 @@ class NodeErrorsTest
     }
 
     @Test
+    void shouldOnlyLogErrorsOnceTheBufferMayBeUnmapped()
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1 << 16]);
+        final NodeErrors late =
+            new NodeErrors(buffer, SystemEpochClock.INSTANCE, new PrintStream(out, true, StandardCharsets.UTF_8));
+        late.stopRecording();
+
+        late.onError(new IllegalStateException("the group is unknown"));
+
+        assertEquals(1, lines("the group is unknown"));
+        assertEquals(new UnsafeBuffer(new byte[1 << 16]), buffer);
+    }
+
+    @Test
     void shouldLogNewErrorAfterManyOthers()
     {
         for (int i = 0; i < 1_000; i++)
