@@ -114,7 +114,7 @@ final class QueryServer
         int count = 0;
         for (; queries.first() <= released && (count < ANSWERS_PER_CYCLE || !isPrimary); count++)
         {
-            final GatewayConnection connection = connections.remove();
+            final GatewayConnection connection = connections.element(); // The queues stay in step if a response throws.
             if (!isPrimary || connection.isClosed)
             {
                 connection.queryCount--;
@@ -130,6 +130,7 @@ final class QueryServer
                 isBackPressured = true;
             }
 
+            connections.remove();
             queries.removeUpTo(queries.first());
         }
 

@@ -2,6 +2,7 @@ package io.belay.runner;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.belay.sbe.runner.MessageHeaderDecoder;
@@ -13,6 +14,7 @@ import io.belay.sbe.runner.RunnerTickEncoder;
 import io.belay.transport.InboundStream;
 import io.belay.transport.MemoryStreams;
 import io.belay.transport.SourceListener;
+import io.belay.transport.TransportException;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -114,6 +116,21 @@ class QueryServerTest implements StateMachine
         server.doWork(false, 0);
         assertEquals(0, other.connection.queryCount);
         assertTrue(other.connection.acceptQuery(1, 0));
+    }
+
+    /** The replica keeps this server when it reconnects to its media driver. */
+    @Test
+    void shouldContinueAfterAnAnswerHasFailedOnAClosedStream()
+    {
+        slow.connection.replies().close();
+        assertThrows(TransportException.class, () -> slow.query(2));
+        slow.connection.close();
+
+        server.doWork(false, 0);
+        other.query(1);
+
+        assertEquals(List.of(1L), other.read());
+        assertTrue(server.isEmpty());
     }
 
     @Override
