@@ -106,7 +106,7 @@ class ReplicaCycleTest
         replica.restart();
         replica.run(100);
 
-        client.get("k3");
+        client.refresh().get("k3");
         assertEquals(List.of(Map.entry("k3", "v")), client.takePage().items());
     }
 
