@@ -287,7 +287,7 @@ final class BlockingCalls
     {
         try
         {
-            return appendAndRetry(market, buffer, offset, length);
+            return outcomeDispatcher.onReturned(appendAndRetry(market, buffer, offset, length));
         }
         finally
         {

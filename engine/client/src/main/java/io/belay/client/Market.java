@@ -261,7 +261,8 @@ public final class Market
      * Reserves space for an append that the application encodes directly into the transport's buffer, which saves a copy. Does
      * not block. Write exactly {@code length} bytes to {@link #buffer()} at {@link #offset()}, then promptly call
      * {@link #commit()} or {@link #abort()}. A client has at most one open claim, and cannot append to any market while it is
-     * open.
+     * open. Do not block in between: if the media driver is lost, the claimed memory stays mapped only for a thread that does not
+     * wait for a lock or a queue, and only if the client has not been given {@linkplain BelayClient.Context#streams streams}.
      * <pre>{@code
      * while (Market.TRY_LATER == market.claim(2 * Long.BYTES))
      * {
@@ -382,7 +383,8 @@ public final class Market
      * {@link RefusalCode#NO_QUORUM}, and its client sequence is 0. Resolve an UNKNOWN outcome with {@link #retry}, not by calling
      * this method again.
      * <p>
-     * An interrupt, or a close by another thread, ends the wait. An append that was already sent is then UNKNOWN.
+     * An interrupt, or a close by another thread, ends the wait. An append that was already sent is then UNKNOWN. If a handler
+     * throws, so does this call, and the outcome of an append that may have been stored goes to the outcome handler.
      *
      * @param buffer contains the frame's bytes. They must not change until the call returns; the client does not retain the
      *               buffer.

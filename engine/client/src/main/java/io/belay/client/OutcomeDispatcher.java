@@ -20,6 +20,8 @@ final class OutcomeDispatcher
 
     private int delivered;
     private long awaitedSequence;
+    /** A blocking append whose earlier attempt may have been stored, which the application does not know yet; or 0. */
+    private long inDoubtSequence;
     private Outcome awaited;
     /** Suppresses duplicate early acknowledgements when a blocking append retries, since its caller made only one append. */
     private long earlyAckedAwaitedSequence;
@@ -287,6 +289,15 @@ final class OutcomeDispatcher
     {
         awaitedSequence = 0;
         awaited = unreturned;
+        inDoubtSequence = null == unreturned ? inDoubtSequence : unreturned.clientSequence();
+    }
+
+    /** Notes that the blocking call returns this outcome, so its caller knows whether the append may have been stored. */
+    Outcome onReturned(final Outcome returned)
+    {
+        inDoubtSequence = returned.clientSequence() == inDoubtSequence ? 0 : inDoubtSequence;
+
+        return returned;
     }
 
     /** If a handler has thrown, the blocking call will not return, so the outcome that was kept for it goes to the handler. */
@@ -374,6 +385,15 @@ final class OutcomeDispatcher
 
     private void callHandler(final Outcome completed)
     {
+        if (completed.clientSequence() == inDoubtSequence)
+        {
+            inDoubtSequence = 0;
+            if (completed.isRefused())
+            {
+                completed.markUnknown(); // Only the blocking call's retry was refused.
+            }
+        }
+
         try
         {
             handler.onOutcome(completed);

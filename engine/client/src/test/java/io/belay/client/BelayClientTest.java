@@ -793,11 +793,36 @@ class BelayClientTest
         assertEquals(List.of(1L, 2L), delivered);
     }
 
+    @Test
+    void shouldNotTellAHandlerThatThrowsThatAnAppendInDoubtWasRefused()
+    {
+        final Market market = connectWithThrowingHandler(new ArrayList<>());
+        rig.append(market, 8);
+        rig.onIdle = () ->
+        {
+            if (3 == node.appends.size())
+            {
+                node.outcome(FakeNode.REFUSED, 5, 2, BTC);
+                node.durable(1, BTC);
+            }
+            else if (2 == node.appends.size() && rig.parkedNs.isEmpty())
+            {
+                node.outcome(FakeNode.UNKNOWN, 0, 2, BTC);
+            }
+        };
+
+        assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 8));
+
+        assertEquals(3, node.appends.size());
+        assertEquals(List.of(OutcomeKind.DURABLE, OutcomeKind.UNKNOWN), rig.outcomes.stream().map(Outcome::kind).toList());
+    }
+
     private Market connectWithThrowingHandler(final List<Long> delivered)
     {
         rig.context.outcomeHandler((outcome) ->
         {
             delivered.add(outcome.clientSequence());
+            rig.outcomes.add(outcome.copy());
             if (1 == outcome.clientSequence())
             {
                 throw new IllegalStateException("mine");
