@@ -153,6 +153,7 @@ public final class CommittedFrames
                 updateWatermarks();
             }
 
+            hasMore = true; // If the handler throws, the next poll must drain first too.
             count += deliver(handler, limit - count);
         }
 

@@ -81,6 +81,25 @@ class CommittedFramesTest
     }
 
     @Test
+    void shouldReadNoFurtherWhileTheHandlerKeepsThrowing()
+    {
+        final FrameHandler failing = (frame) ->
+        {
+            throw new IllegalStateException("the database is down");
+        };
+        for (int i = 0; i < 100; i++)
+        {
+            log.add(btc.frame("b"));
+            commit(btc);
+            assertThrows(IllegalStateException.class, () -> frames.poll(failing, 10));
+        }
+
+        assertTrue(log.nextSequence() <= 4, () -> "the next entry is " + log.nextSequence());
+        poll(1_000);
+        assertEquals(100, read.size());
+    }
+
+    @Test
     void shouldPollMarketsFairlyWithSmallLimit()
     {
         for (int i = 0; i < 3; i++)
