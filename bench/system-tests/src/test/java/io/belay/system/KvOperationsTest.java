@@ -291,6 +291,40 @@ class KvOperationsTest
     }
 
     @Test
+    void shouldReturnTheResultOfABlockingWriteAlthoughTheHandlerThrows()
+    {
+        final BelayStore failing = connectWithThrowingHandler();
+        failing.submit(new Batch().put("thrown/a", "1"));
+
+        assertEquals(5, failing.add(bytes("thrown/sum"), 5));
+
+        assertEquals(1, answers.size());
+        assertEquals("mine", assertThrows(IllegalStateException.class, () -> failing.await(0)).getMessage());
+        assertEquals(1, failing.await(0));
+    }
+
+    @Test
+    void shouldDeliverEveryResponseOnCloseAlthoughTheHandlerThrows()
+    {
+        final BelayStore failing = connectWithThrowingHandler();
+        final List<Long> tickets = Stream.of("b", "c", "d").map((key) -> failing.submit(new Batch().put("thrown/" + key, "1")))
+            .toList();
+
+        assertEquals("mine", assertThrows(IllegalStateException.class, failing::close).getMessage());
+
+        assertEquals(tickets, answers.stream().map(Answer::ticket).sorted().toList());
+    }
+
+    private BelayStore connectWithThrowingHandler()
+    {
+        return stores.connect(stores.context(SHARED.store()).answerHandler((answer) ->
+        {
+            answers.add(answer.copy());
+            throw new IllegalStateException("mine");
+        }));
+    }
+
+    @Test
     void shouldCountRefusalsConflictsAndReads()
     {
         final BelayStore owner = stores.connect(stores.context(SHARED.store()).copy(ALPHA));

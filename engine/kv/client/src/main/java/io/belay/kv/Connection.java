@@ -58,6 +58,8 @@ final class Connection implements AutoCloseable
     private final LongPredicate mayEndBriefWait = this::mayEndBriefWait;
     private final BooleanSupplier hasDelivered = this::hasDelivered;
     private BooleanSupplier briefCondition;
+    /** The first exception of the answer handler that has not been thrown to the application yet. */
+    private RuntimeException handlerFailure;
     private long awaitedTicket;
     private long firstCollected = 1;
     private long lastCollected;
@@ -337,11 +339,13 @@ final class Connection implements AutoCloseable
 
         try
         {
+            throwHandlerFailure();
             if (!wasOpen || !isClosing) // A close by another thread ends this call without an error.
             {
                 awaitBriefly(hasDelivered, timeoutNs);
             }
 
+            throwHandlerFailure();
             final boolean isWoken = isWakeUpRequested.get() && isWakeUpRequested.getAndSet(false);
             final int count = 0 == deliveredCount && (hasChanges || isWoken) ? -1 : deliveredCount;
             deliveredCount = 0;
@@ -684,7 +688,37 @@ final class Connection implements AutoCloseable
         {
             deliveredCount++;
             lock.onDelivery();
+            deliver(answer);
+        }
+    }
+
+    /** An exception must not end the current call, which may have a command in flight, or more responses to deliver. */
+    private void deliver(final Answer answer)
+    {
+        try
+        {
             context.answerHandler.accept(answer);
+        }
+        catch (final RuntimeException ex)
+        {
+            if (null == handlerFailure)
+            {
+                handlerFailure = ex;
+            }
+            else
+            {
+                context.errorHandler.onError(ex);
+            }
+        }
+    }
+
+    private void throwHandlerFailure()
+    {
+        final RuntimeException failure = handlerFailure;
+        if (null != failure)
+        {
+            handlerFailure = null;
+            throw failure;
         }
     }
 
@@ -775,6 +809,7 @@ final class Connection implements AutoCloseable
             }
 
             cycle.failAll(Result.NO_OWNER);
+            throwHandlerFailure();
         }
         finally
         {
