@@ -753,9 +753,7 @@ class BelayClientTest
     @Test
     void shouldDeliverAwaitedOutcomeToHandlerThatThrowsLaterInTheSamePoll()
     {
-        final List<Long> delivered = new ArrayList<>();
-        final Market market = connectWithThrowingHandler(delivered);
-        rig.append(market, 8);
+        final Market market = appendWithThrowingHandler();
         rig.onIdle = () ->
         {
             if (2 == node.appends.size())
@@ -767,15 +765,13 @@ class BelayClientTest
 
         assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 8));
 
-        assertEquals(List.of(1L, 2L), delivered);
+        assertEquals(List.of(1L, 2L), rig.outcomes.stream().map(Outcome::clientSequence).toList());
     }
 
     @Test
     void shouldDeliverUnknownOutcomeToHandlerThatThrowsBeforeTheRetry()
     {
-        final List<Long> delivered = new ArrayList<>();
-        final Market market = connectWithThrowingHandler(delivered);
-        rig.append(market, 8);
+        final Market market = appendWithThrowingHandler();
         rig.onIdle = () ->
         {
             if (!rig.parkedNs.isEmpty())
@@ -790,14 +786,13 @@ class BelayClientTest
 
         assertThrows(IllegalStateException.class, () -> market.appendAndAwait(rig.bytes, 0, 8));
 
-        assertEquals(List.of(1L, 2L), delivered);
+        assertEquals(List.of(1L, 2L), rig.outcomes.stream().map(Outcome::clientSequence).toList());
     }
 
     @Test
     void shouldNotTellAHandlerThatThrowsThatAnAppendInDoubtWasRefused()
     {
-        final Market market = connectWithThrowingHandler(new ArrayList<>());
-        rig.append(market, 8);
+        final Market market = appendWithThrowingHandler();
         rig.onIdle = () ->
         {
             if (3 == node.appends.size())
@@ -817,19 +812,21 @@ class BelayClientTest
         assertEquals(List.of(OutcomeKind.DURABLE, OutcomeKind.UNKNOWN), rig.outcomes.stream().map(Outcome::kind).toList());
     }
 
-    private Market connectWithThrowingHandler(final List<Long> delivered)
+    /** Sends the append with sequence 1, for whose outcome the handler throws. */
+    private Market appendWithThrowingHandler()
     {
         rig.context.outcomeHandler((outcome) ->
         {
-            delivered.add(outcome.clientSequence());
             rig.outcomes.add(outcome.copy());
             if (1 == outcome.clientSequence())
             {
                 throw new IllegalStateException("mine");
             }
         });
+        final Market market = rig.connect().market();
+        rig.append(market, 8);
 
-        return rig.connect().market();
+        return market;
     }
 
     @Test
