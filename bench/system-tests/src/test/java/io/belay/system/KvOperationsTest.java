@@ -28,9 +28,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -304,13 +308,38 @@ class KvOperationsTest
     }
 
     @Test
-    void shouldDeliverEveryResponseOnCloseAlthoughTheHandlerThrows()
+    void shouldThrowTheExceptionOfTheHandlerFromTheBlockingReadThatDeliveredTheResponse()
+    {
+        final BelayStore failing = connectWithThrowingHandler();
+        failing.submit(new Batch().put("thrown/read", "1"));
+
+        final IllegalStateException thrown = assertThrows(IllegalStateException.class,
+            () -> Await.until("a read delivers the response", () -> null != failing.get("thrown/read") && !answers.isEmpty()));
+
+        assertEquals("mine", thrown.getMessage());
+        assertEquals("1", failing.get("thrown/read").text());
+    }
+
+    @Test
+    void shouldDeliverEveryResponseOnCloseAndLogTheFurtherExceptionsOfTheHandler()
     {
         final BelayStore failing = connectWithThrowingHandler();
         final List<Long> tickets = Stream.of("b", "c", "d").map((key) -> failing.submit(new Batch().put("thrown/" + key, "1")))
             .toList();
+        final List<LogRecord> logged = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(BelayStore.class.getName());
+        logger.setFilter(logged::add);
+        try
+        {
+            assertEquals("mine", assertThrows(IllegalStateException.class, failing::close).getMessage());
 
-        assertEquals("mine", assertThrows(IllegalStateException.class, failing::close).getMessage());
+            Await.until("a warning is logged", () -> logged.stream().anyMatch(
+                (each) -> Level.WARNING.equals(each.getLevel()) && each.getThrown() instanceof IllegalStateException));
+        }
+        finally
+        {
+            logger.setFilter(null);
+        }
 
         assertEquals(tickets, answers.stream().map(Answer::ticket).sorted().toList());
     }

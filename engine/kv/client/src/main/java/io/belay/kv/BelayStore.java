@@ -1026,9 +1026,9 @@ public final class BelayStore extends Reads implements AutoCloseable
          * The handler runs on whichever thread is calling the store, with the store's lock held, and must not call the store. Its
          * {@link Answer} is valid only until it returns.
          * <p>
-         * If the handler throws, the other responses are still delivered, and a blocking call still returns its own result. The
-         * current or next {@link BelayStore#await}, or else {@link BelayStore#close}, throws the exception. Until then, further
-         * exceptions go to the {@linkplain #errorHandler error handler}.
+         * If the handler throws, the other responses are still delivered, and a blocking write still returns its own result. The
+         * current or next {@link BelayStore#await} or blocking read, or else {@link BelayStore#close}, throws the exception.
+         * Until then, further exceptions are logged as warnings.
          *
          * @param handler the handler; not null.
          * @return this context.

@@ -1,5 +1,7 @@
 package io.belay.kv;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.stream.LongStream;
 import io.belay.kv.wire.StoreFormat;
 import io.belay.sbe.kv.ReadKind;
 import io.belay.sbe.kv.ReadSubject;
+import io.belay.support.internal.log.Loggers;
 import io.belay.support.thread.Interrupts;
 import io.belay.transport.TransportException;
 import org.agrona.CloseHelper;
@@ -707,12 +710,14 @@ final class Connection implements AutoCloseable
             }
             else
             {
-                context.errorHandler.onError(ex);
+                Loggers.of(BelayStore.class).log(WARNING, "the answer handler of store '" + context.store + "' threw " +
+                    ex.getClass().getName() + " before its previous exception was reported by await or by a read", ex);
             }
         }
     }
 
-    private void throwHandlerFailure()
+    /** Throws the answer handler's exception, if there is one. The calling operation must have no write in flight. */
+    void throwHandlerFailure()
     {
         final RuntimeException failure = handlerFailure;
         if (null != failure)

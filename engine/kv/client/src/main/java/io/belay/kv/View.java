@@ -200,7 +200,9 @@ public final class View extends Reads
             read.start(mode, timestamp, from, to);
         }
 
-        if (connection.awaitRead())
+        final boolean isCovered = connection.awaitRead();
+        connection.throwHandlerFailure();
+        if (isCovered)
         {
             timestamp = pageReader.open(timestamp);
             if (checksClock && connection.router.isSharded() &&
