@@ -201,6 +201,11 @@ public final class DirectoryObjectStore implements SegmentStore
                     Channels.newOutputStream(channel).write(chunk, 0, count);
                     channel.force(count < chunk.length);
                 }
+
+                if (channel.size() < content.length())
+                {
+                    throw new IOException("the content of " + name + " ends before its " + content.length() + " bytes");
+                }
             }
 
             final boolean isWritten = publish(temporary, file);

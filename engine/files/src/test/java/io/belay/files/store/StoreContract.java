@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests that every writable {@link SegmentStore} must pass. */
 public abstract class StoreContract
@@ -79,8 +81,9 @@ public abstract class StoreContract
         assertThrows(IOException.class, () -> store.delete("a/1.seg"));
     }
 
-    @Test
-    protected void shouldNotExposeFailedWrite() throws IOException
+    @ParameterizedTest(name = "the content ends early without an error: {0}")
+    @ValueSource(booleans = { false, true })
+    protected void shouldNotExposeFailedWrite(final boolean isTruncated) throws IOException
     {
         assertThrows(IOException.class, () -> store.write("a/1.seg", new Content()
         {
@@ -93,10 +96,13 @@ public abstract class StoreContract
             @Override
             public InputStream open(final long offset) throws IOException
             {
-                final InputStream closed = InputStream.nullInputStream();
-                closed.close();
+                final InputStream rest = InputStream.nullInputStream();
+                if (!isTruncated)
+                {
+                    rest.close();
+                }
 
-                return new SequenceInputStream(new ByteArrayInputStream(new byte[5]), closed);
+                return new SequenceInputStream(new ByteArrayInputStream(new byte[5]), rest);
             }
         }));
 
