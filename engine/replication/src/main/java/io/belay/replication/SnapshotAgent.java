@@ -300,6 +300,7 @@ public final class SnapshotAgent implements Agent
         }
 
         divergedSnapshots.doWork();
+        divergedSnapshots.retryFailedChecks(nowNs);
         refreshScrubbedMarket();
         plainStreams.doWork(nowNs);
         retentionGuard.doWork(nowNs);

@@ -3,6 +3,7 @@ package io.belay.replication.snapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 import io.belay.journal.EpochChain;
@@ -20,12 +21,16 @@ import org.agrona.ErrorHandler;
  */
 public final class DivergedSnapshotChecker
 {
+    static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
     private final SharedMarketStates sharedStates;
     private final SnapshotStore store;
     private final LongConsumer onSetAside;
     private final ErrorHandler errorHandler;
     private final List<CheckedMarket> markets = new ArrayList<>();
     private long checkedChangeCount = -1;
+    private boolean isRetryNeeded;
+    private long lastRetryNs;
 
     /** A market, and the epoch chain against which its snapshots were last checked. */
     private static final class CheckedMarket
@@ -33,6 +38,7 @@ public final class DivergedSnapshotChecker
         final MarketDefinition market;
         final SharedMarketStates.SharedState sharedState;
         EpochChain checkedChain;
+        boolean hasUnreadSnapshot;
 
         CheckedMarket(final MarketDefinition market, final SharedMarketStates.SharedState sharedState)
         {
@@ -84,15 +90,35 @@ public final class DivergedSnapshotChecker
             if (chain != check.checkedChain)
             {
                 check.checkedChain = chain;
-                check(check);
+                check(check, false);
             }
         }
 
         checkedChangeCount = changeCount;
     }
 
-    private void check(final CheckedMarket check)
+    /** Checks the snapshots again that could not be read, for example for lack of file descriptors. */
+    public void retryFailedChecks(final long nowNs)
     {
+        if (!isRetryNeeded || Math.abs(nowNs - lastRetryNs) < RETRY_NS)
+        {
+            return;
+        }
+
+        lastRetryNs = nowNs;
+        isRetryNeeded = false;
+        for (final CheckedMarket check : markets)
+        {
+            if (check.hasUnreadSnapshot)
+            {
+                check(check, true);
+            }
+        }
+    }
+
+    private void check(final CheckedMarket check, final boolean isRetry)
+    {
+        check.hasUnreadSnapshot = false;
         for (final StoredSnapshot snapshot : store.list(check.market.marketId()))
         {
             try
@@ -104,7 +130,12 @@ public final class DivergedSnapshotChecker
             }
             catch (final SnapshotException ex)
             {
-                errorHandler.onError(ex);
+                check.hasUnreadSnapshot = true;
+                isRetryNeeded = true;
+                if (!isRetry) // The first attempt has reported the failure.
+                {
+                    errorHandler.onError(ex);
+                }
             }
         }
     }
@@ -117,6 +148,10 @@ public final class DivergedSnapshotChecker
             errorHandler.onError(new ReplicationException("market " + market.name() + ": the snapshot as of txid " +
                 snapshot.txid() + " belongs to a discarded history and has been set aside; it is kept as " + file +
                 " until you delete it", null));
+        }
+        catch (final SnapshotException ex)
+        {
+            errorHandler.onError(ex);
         }
         finally
         {

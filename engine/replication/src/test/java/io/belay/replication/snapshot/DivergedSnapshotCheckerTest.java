@@ -1,8 +1,10 @@
 package io.belay.replication.snapshot;
 
+import static io.belay.replication.snapshot.DivergedSnapshotChecker.RETRY_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import io.belay.replication.TestEntries;
 import io.belay.replication.log.SharedMarketStates;
 import io.belay.wire.Entry;
 import io.belay.wire.Epoch;
+import io.belay.wire.MarketId;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,6 +120,27 @@ class DivergedSnapshotCheckerTest
         take(own, entries.established(SECOND, 9, 5));
         publishHistory();
 
+        assertSetAside();
+    }
+
+    @Test
+    void shouldCheckAgainASnapshotThatCouldNotBeRead() throws IOException
+    {
+        final Path marketDirectory = directory.resolve(MarketId.toHex(MARKET));
+        final Path hidden = Files.move(marketDirectory, directory.resolve("hidden"));
+        takeFrames(own, 5);
+        take(own, entries.start(SECOND, 8, 6));
+        take(own, entries.established(SECOND, 9, 5));
+        publishHistory();
+        checker.retryFailedChecks(RETRY_NS);
+        assertEquals(1, errors.size(), "the failure is reported once");
+        errors.clear();
+
+        Files.move(hidden, marketDirectory);
+        checker.retryFailedChecks(2 * RETRY_NS - 1);
+        assertInUse();
+
+        checker.retryFailedChecks(2 * RETRY_NS);
         assertSetAside();
     }
 
