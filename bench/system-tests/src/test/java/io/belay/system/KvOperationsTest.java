@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -318,6 +319,29 @@ class KvOperationsTest
 
         assertEquals("mine", thrown.getMessage());
         assertEquals("1", failing.get("thrown/read").text());
+    }
+
+    @Test
+    void shouldKeepTheExceptionOfTheHandlerWhileATransactionConflicts()
+    {
+        final BelayStore failing = connectWithThrowingHandler();
+        failing.submit(new Batch().put("thrown/pipelined", "1"));
+        failing.put("thrown/contended", "1"); // Its response follows the pipelined one, so the handler has thrown by now.
+        final AtomicInteger attempts = new AtomicInteger();
+
+        failing.transaction((transaction) ->
+        {
+            transaction.get("thrown/contended");
+            if (1 == attempts.incrementAndGet())
+            {
+                store.put("thrown/contended", "changed");
+            }
+
+            transaction.put("thrown/written", "1");
+        });
+
+        assertEquals(2, attempts.get());
+        assertEquals("mine", assertThrows(IllegalStateException.class, () -> failing.await(0)).getMessage());
     }
 
     @Test

@@ -579,6 +579,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      * @return the number of responses delivered since the last call of this method, including those delivered during other calls.
      *         It may be 0 if the thread is interrupted.
      * @throws StoreException with {@link Result#NO_DRIVER} if an earlier call has lost the media driver.
+     * @throws RuntimeException if the answer handler has thrown it, and no other call has reported it yet.
      */
     public int await(final long waitNs)
     {
@@ -848,6 +849,7 @@ public final class BelayStore extends Reads implements AutoCloseable
      *
      * @throws IllegalStateException if called from the answer handler, or if another thread's call or answer handler does not
      *         return within 5 s.
+     * @throws RuntimeException if the answer handler has thrown it, and no other call has reported it yet. The client is closed.
      */
     @Override
     public void close()
@@ -1026,9 +1028,9 @@ public final class BelayStore extends Reads implements AutoCloseable
          * The handler runs on whichever thread is calling the store, with the store's lock held, and must not call the store. Its
          * {@link Answer} is valid only until it returns.
          * <p>
-         * If the handler throws, the other responses are still delivered, and a blocking write still returns its own result. The
-         * current or next {@link BelayStore#await} or blocking read, or else {@link BelayStore#close}, throws the exception.
-         * Until then, further exceptions are logged as warnings.
+         * If the handler throws, the other responses are still delivered, and a blocking write or a transaction still returns its
+         * own result. The current or next {@link BelayStore#await} or blocking read, or else {@link BelayStore#close}, throws the
+         * exception. Until then, further exceptions are logged as warnings.
          *
          * @param handler the handler; not null.
          * @return this context.

@@ -201,7 +201,12 @@ public final class View extends Reads
         }
 
         final boolean isCovered = connection.awaitRead();
-        connection.throwHandlerFailure();
+        // A transaction discards an exception if its reads conflict, and the copy of a range has writes in flight.
+        if (Purpose.GENERAL == purpose || Purpose.SINGLE_CALL == purpose)
+        {
+            connection.throwHandlerFailure();
+        }
+
         if (isCovered)
         {
             timestamp = pageReader.open(timestamp);
