@@ -7,6 +7,7 @@ import static io.belay.simulator.SimFollowerScript.LONG_NS;
 import static io.belay.simulator.SimFollowerScript.SWAP_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -118,6 +119,26 @@ class FollowerScenariosTest
             s.start(s.gamma);
             s.awaitFollowing(s.gamma);
             assertTrue(s.history(s.gamma).chain().baseTxid() > 8);
+        });
+    }
+
+    @Test
+    void shouldNotAskForASnapshotOfFramesThatItHasCopied()
+    {
+        play(Mix.FOLLOWERS_STREAMS, (s) ->
+        {
+            s.world.kill(s.gamma);
+            s.append(s.alpha, 5);
+            s.start(s.gamma);
+            final SimChannel requests = s.world.network().snapshotsTo(s.alpha.nodeId);
+            requests.sources().forEach((stream) -> stream.block(true));
+            s.awaitFollowing(s.gamma);
+            s.deleteEntries(s.alpha);
+            requests.sources().forEach((stream) -> stream.block(false));
+            s.run(LONG_NS / 2);
+
+            assertNull(s.gamma.snapshots().agent().replicationError());
+            assertEquals(List.of(), s.world.errors().stream().filter((error) -> error.contains("has no snapshot")).toList());
         });
     }
 

@@ -187,10 +187,10 @@ public final class SnapshotReplicator
         return 0 != source && sourceNodeId != source;
     }
 
-    /** An owner may have fetched frames from its standby since its journal's last trigger. */
+    /** The journal may have advanced since its last trigger, and the other node may have deleted the frames that it copied. */
     private static long lastLocalTxid(final SharedMarketStates.SharedState state)
     {
-        return Math.max(state.lastTxidAtTrigger(), state.isOwned() ? state.durableTxid() : 0);
+        return Math.max(state.lastTxidAtTrigger(), state.durableTxid());
     }
 
     private void queueDueMarkets(final long nowNs)

@@ -151,6 +151,44 @@ class SnapshotReplicatorTest
         assertNull(replicator.error(), "without heartbeats, this node is not a standby");
     }
 
+    /** A plain stream has no later snapshot whose mark would trigger a new request. */
+    @Test
+    void shouldStopReportingDeletedFramesOnceTheJournalHasThem()
+    {
+        trigger(TestCluster.ALPHA, 40);
+        for (int i = 1; i <= 4; i++)
+        {
+            journalState.onHeartbeat();
+            awaitRequest(41);
+            answer(ResponseCode.UNKNOWN_MARKET);
+            awaitRequest(1);
+            answer(ResponseCode.OK);
+            pass(2);
+        }
+
+        assertTrue(replicator.error().contains("no snapshot at or after txid 41"), replicator::error);
+
+        journalState.publishDurable(92, 90, 90);
+        journalState.onHeartbeat();
+        awaitRequest(91);
+        answer(ResponseCode.OK);
+        awaitRequest(1);
+        answer(ResponseCode.OK);
+        pass(2);
+
+        assertNull(replicator.error());
+    }
+
+    /** The owner would offer a snapshot in place of those frames, and the replica would skip the frames up to that snapshot. */
+    @Test
+    void shouldNotRequestFramesThatArrivedWhileTheRequestWasWaiting()
+    {
+        trigger(TestCluster.ALPHA, 40);
+        journalState.publishDurable(92, 90, 90);
+
+        awaitRequest(91);
+    }
+
     @Test
     void shouldReportPersistentLackOfSpaceForSnapshot()
     {
