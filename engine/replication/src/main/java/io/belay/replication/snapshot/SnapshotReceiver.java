@@ -32,6 +32,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     private StoredSnapshot stored;
     private SnapshotHead deletedEntriesSummary;
     private SnapshotResponse offer;
+    private boolean isSnapshotMissing;
 
     /**
      * Creates the receiver.
@@ -67,6 +68,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         stored = null;
         deletedEntriesSummary = null;
         offer = null;
+        isSnapshotMissing = false;
         begin("node " + fromNodeId, nowNs);
     }
 
@@ -102,7 +104,7 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         }
         else if (response.isCaughtUp())
         {
-            drop();
+            dropUnavailablePartialFile();
             transitionTo(FetchState.CAUGHT_UP);
         }
         else if (null != response.headSha256())
@@ -112,13 +114,27 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         }
     }
 
+    /** A source without a snapshot at the requested txid may still have the one that was partly received, if that is older. */
+    private void dropUnavailablePartialFile()
+    {
+        final StoredSnapshot newest = store.newest(marketId, 0);
+        if (fromTxid <= (null == newest ? 1 : newest.txid() + 1))
+        {
+            drop();
+        }
+    }
+
     private void onRejection(final SnapshotResponse response, final long nowNs)
     {
         switch (response.code())
         {
-            case UNKNOWN_MARKET -> failFetch("node " + sourceNodeId + " has no snapshot at or after txid " + fromTxid +
-                " and has deleted the frames from that txid onwards, or does not know the market: use another node, or store a " +
-                "snapshot");
+            case UNKNOWN_MARKET ->
+            {
+                isSnapshotMissing = true;
+                dropUnavailablePartialFile();
+                failFetch("node " + sourceNodeId + " has no snapshot at or after txid " + fromTxid + " and has deleted the " +
+                    "frames from that txid onwards, or does not know the market: use another node, or store a snapshot");
+            }
             case NOT_STANDBY -> failFetch("node " + sourceNodeId + (response.epoch() > epoch ?
                 " knows a later owner of the market (epoch " + Epoch.toString(response.epoch()) + ") than this node " +
                     "(epoch " + Epoch.toString(epoch) + "), and sends no snapshot until both follow the same owner; a released " +
@@ -232,6 +248,17 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
         }
 
         throw failure;
+    }
+
+    public long fromTxid()
+    {
+        return fromTxid;
+    }
+
+    /** Returns whether the download has failed because the source has no such snapshot. */
+    public boolean isSnapshotMissing()
+    {
+        return isSnapshotMissing;
     }
 
     /** Returns the summary of deleted control entries if one was received instead of a snapshot, otherwise null. */

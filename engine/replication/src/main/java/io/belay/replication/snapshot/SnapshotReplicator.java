@@ -236,6 +236,7 @@ public final class SnapshotReplicator
         if (0 == source)
         {
             current.lastingError = null;
+            current.failureCount = 0;
             current = null;
         }
         else
@@ -259,7 +260,7 @@ public final class SnapshotReplicator
     {
         final MarketDownload download = current;
         final StoredSnapshot stored = FetchState.STORED == receiver.state() ? receiver.snapshot() : null;
-        if (FetchState.GIVEN_UP == receiver.state() && (isForJournal || null != receiver.offer()))
+        if (FetchState.GIVEN_UP == receiver.state() && (isForJournal || !receiver.isSnapshotMissing()))
         {
             download.error = receiver.failureReason(); // It is not an error if the other node has no snapshot to replicate.
         }
@@ -273,7 +274,8 @@ public final class SnapshotReplicator
         {
             sharedStates.pendingBases().add(receiver.deletedEntriesSummary());
         }
-        else if (isForJournal && null == stored)
+
+        if (isForJournal && null == stored)
         {
             final StoredSnapshot newest = store.newest(download.market.marketId(), 0);
             request(false, null == newest ? 1 : newest.txid() + 1, nowNs);
@@ -284,7 +286,14 @@ public final class SnapshotReplicator
         }
         else if (isForJournal && null != receiver.offer() && receiver.offer().areFramesDeleted())
         {
-            requestRebase(download, stored);
+            if (lastLocalTxid(download.sharedState) < receiver.fromTxid())
+            {
+                requestRebase(download, stored);
+            }
+            else
+            {
+                queue(download); // The journal has advanced during the download, and may no longer lack a deleted frame.
+            }
         }
 
         current = null;

@@ -5,6 +5,7 @@ import io.belay.journal.MarketHistory;
 import io.belay.journal.Sha256;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotHead;
+import io.belay.journal.SnapshotReader;
 import io.belay.journal.SnapshotWriter;
 import io.belay.journal.StoredSnapshot;
 import io.belay.replication.MarketDefinition;
@@ -156,16 +157,7 @@ class SnapshotReplicatorTest
     void shouldStopReportingDeletedFramesOnceTheJournalHasThem()
     {
         trigger(TestCluster.ALPHA, 40);
-        for (int i = 1; i <= 4; i++)
-        {
-            journalState.onHeartbeat();
-            awaitRequest(41);
-            answer(ResponseCode.UNKNOWN_MARKET);
-            awaitRequest(1);
-            answer(ResponseCode.OK);
-            pass(2);
-        }
-
+        failRequests(4);
         assertTrue(replicator.error().contains("no snapshot at or after txid 41"), replicator::error);
 
         journalState.publishDurable(92, 90, 90);
@@ -187,6 +179,96 @@ class SnapshotReplicatorTest
         journalState.publishDurable(92, 90, 90);
 
         awaitRequest(91);
+    }
+
+    @Test
+    void shouldNotRebaseIfTheJournalHasAdvancedDuringTheDownload()
+    {
+        final StoredSnapshot stored = storeSnapshot();
+        trigger(TestCluster.ALPHA, 40);
+        awaitRequest(41);
+        journalState.publishDurable(47, 45, 45);
+        offer(stored.totalLength(), stored.headSha256(), true);
+
+        awaitRequest(46);
+        assertEquals(0, sharedStates.pendingBases().size());
+
+        offer(stored.totalLength(), stored.headSha256(), true);
+        pass(2);
+        assertEquals(1, sharedStates.pendingBases().size(), "the frames that it lacks now have been deleted too");
+    }
+
+    @Test
+    void shouldRetryIfTheNewestSnapshotIsNotOffered()
+    {
+        trigger(TestCluster.ALPHA, 40);
+        awaitRequest(41);
+        answer(ResponseCode.OK);
+        awaitRequest(1);
+        answer(ResponseCode.SERVER_INTERNAL);
+        pass(ReceiverConfig.DEFAULT.timeoutNs() / MS + 1_000);
+
+        assertEquals(41, requests.getLast().fromTxid());
+    }
+
+    @Test
+    void shouldRequestTheNewestSnapshotAfterASummaryOfDeletedEntries()
+    {
+        final SnapshotHead summary =
+            SnapshotHead.ofEntries(new TestEntries(MARKET).journal(40).markets().getOrCreate(MARKET), 42, 40, 101);
+        trigger(TestCluster.ALPHA, 40);
+        awaitRequest(41);
+        try (SnapshotReader reader = summary.open())
+        {
+            final StoredSnapshot head = reader.snapshot();
+            final UnsafeBuffer bytes = new UnsafeBuffer(new byte[(int)head.totalLength()]);
+            reader.read(0, bytes, 0, bytes.capacity());
+            receiver.onResponse(
+                new SnapshotResponse(ResponseCode.OK, TestCluster.ALPHA, TestCluster.BETA, MARKET, 1, 42, 40, 101,
+                    requests.getLast().session(), 0, head.totalLength(), head.headSha256(), head.headLength(), true),
+                bytes, 0, bytes.capacity(), nowNs);
+        }
+
+        pass(5);
+
+        assertEquals(1, sharedStates.pendingBases().size());
+        assertEquals(1, requests.getLast().fromTxid());
+    }
+
+    @Test
+    void shouldForgetFailuresOnceThereIsNoOtherReplica()
+    {
+        trigger(TestCluster.ALPHA, 40);
+        failRequests(3);
+        trigger(TestCluster.BETA, 40);
+        pass(2);
+        trigger(TestCluster.ALPHA, 40);
+        failRequests(3);
+
+        assertEquals(List.of(), errors);
+    }
+
+    private void failRequests(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            journalState.onHeartbeat();
+            awaitRequest(41);
+            answer(ResponseCode.UNKNOWN_MARKET);
+            awaitRequest(1);
+            answer(ResponseCode.OK);
+            pass(2);
+        }
+    }
+
+    private StoredSnapshot storeSnapshot()
+    {
+        final TestEntries entries = new TestEntries(MARKET);
+        try (SnapshotWriter writer = store.begin(SnapshotHead.asOf(
+            entries.journal(60).markets().getOrCreate(MARKET), entries.frame(FIRST, 51, 50), 0, 101, 1, new byte[0]), 0))
+        {
+            return writer.commit(null);
+        }
     }
 
     @Test
@@ -260,14 +342,7 @@ class SnapshotReplicatorTest
     @Test
     void shouldReportPersistentlyMissingSnapshot() throws IOException
     {
-        final TestEntries entries = new TestEntries(MARKET);
-        final StoredSnapshot stored;
-        try (SnapshotWriter writer = store.begin(SnapshotHead.asOf(
-            entries.journal(60).markets().getOrCreate(MARKET), entries.frame(FIRST, 51, 50), 0, 101, 1, new byte[0]), 0))
-        {
-            stored = writer.commit(null);
-        }
-
+        final StoredSnapshot stored = storeSnapshot();
         try (Stream<Path> files = Files.walk(directory).filter(Files::isRegularFile))
         {
             for (final Path file : files.toList())

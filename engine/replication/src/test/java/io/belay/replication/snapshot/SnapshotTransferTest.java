@@ -297,6 +297,40 @@ class SnapshotTransferTest
     }
 
     @Test
+    void shouldKeepPartialSnapshotWhenSourceHasNoLaterOne()
+    {
+        final TwoNodes nodes = nodes();
+        nodes.fetch(100);
+        nodes.run(12);
+        final long received = nodes.receiver.receivedLength();
+        nodes.fetch(1_001);
+        assertEquals(FetchState.CAUGHT_UP, nodes.run(STEPS_MAX));
+
+        nodes.fetch(1);
+
+        assertTrue(received > 0);
+        assertEquals(received, nodes.receiver.receivedLength());
+        nodes.run(STEPS_MAX);
+        assertStored(nodes, BYTES, "resumed");
+    }
+
+    @Test
+    void shouldDeletePartialSnapshotWhenSourceHasNone()
+    {
+        final TwoNodes nodes = nodes();
+        nodes.fetch(100);
+        nodes.run(12);
+        assertTrue(nodes.receiver.receivedLength() > 0);
+        nodes.sender.close();
+        nodes.sourceStore.removeMarket(MARKET_ID);
+        nodes.startSource();
+        nodes.fetch(1);
+
+        assertTrue(nodes.run(STEPS_MAX).isTerminal());
+        assertNull(nodes.requesterStore.resume(MARKET_ID));
+    }
+
+    @Test
     void shouldFailWithMessageWhenSourceFileIsCorrupt() throws IOException
     {
         final TwoNodes nodes = nodes();
