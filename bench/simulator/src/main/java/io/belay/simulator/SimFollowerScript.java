@@ -33,7 +33,7 @@ final class SimFollowerScript
         this.world = world;
         alpha = world.node(SimWorld.ALPHA);
         beta = world.node(SimWorld.BETA);
-        gamma = world.node(SimWorld.GAMMA);
+        gamma = world.nodes().size() < SimWorld.GAMMA ? null : world.node(SimWorld.GAMMA);
         marketId = world.markets().get(0).marketId();
         market = world.ledger().market(marketId);
     }

@@ -339,7 +339,8 @@ public final class ReplicaCore
         final int trimmed = market.lastEpochTrimmedIn(head, sink.journalId());
         final long common = trimmed >= 0 ? history.chain().position(trimmed) :
             CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
-        if (position <= history.lastPosition() || sink.isFailed())
+        final boolean isTailReplaced = trimmed < 0 && nodeId != market.ownerNodeId && market.isTailReplacedIn(head, common);
+        if ((position <= history.lastPosition() && !isTailReplaced) || sink.isFailed())
         {
             return;
         }
@@ -351,7 +352,17 @@ public final class ReplicaCore
             return;
         }
 
-        if (head.isOfEntries() && commonTxid < head.numbers().txid())
+        final boolean lacksFrames = head.isOfEntries() && commonTxid < head.numbers().txid();
+        if (isTailReplaced && (lacksFrames || position <= history.lastPosition()))
+        {
+            // The uncommitted tail made this replica ask for a snapshot at a later txid than it needs.
+            if (common == history.lastPosition() ||
+                (market.maySupersedeAfter(common, commonTxid) && writer.supersede(market, common, commonTxid)))
+            {
+                restartCatchUp(market);
+            }
+        }
+        else if (lacksFrames)
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
                 " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
@@ -365,20 +376,25 @@ public final class ReplicaCore
         else if ((!head.isOfEntries() || common == history.lastPosition() || writer.supersede(market, common, commonTxid)) &&
             writer.rebase(market, head))
         {
-            unsynced.add(market);
-            if (market.state().canTransitionTo(ReplicaState.BROKEN))
-            {
-                market.transitionTo(ReplicaState.BROKEN);
-            }
-
-            if (null != market.follower)
-            {
-                market.follower.resubscribe();
-            }
-
-            market.sharedStateWriter.triggerSnapshotRequest(history);
-            pendingResponses.queueStatus(market, StateReason.GAP, ResponseCode.OK, market.session);
+            restartCatchUp(market);
         }
+    }
+
+    private void restartCatchUp(final ReplicaMarket market)
+    {
+        unsynced.add(market);
+        if (market.state().canTransitionTo(ReplicaState.BROKEN))
+        {
+            market.transitionTo(ReplicaState.BROKEN);
+        }
+
+        if (null != market.follower)
+        {
+            market.follower.resubscribe();
+        }
+
+        market.sharedStateWriter.triggerSnapshotRequest(market.history);
+        pendingResponses.queueStatus(market, StateReason.GAP, ResponseCode.OK, market.session);
     }
 
     private void onDiverged(final ReplicaMarket market)

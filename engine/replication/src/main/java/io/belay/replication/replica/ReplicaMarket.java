@@ -250,6 +250,19 @@ public final class ReplicaMarket
     }
 
     /**
+     * Returns whether a head proves that the entries after a common point can never be committed, because it has established a
+     * newer epoch in their place.
+     */
+    boolean isTailReplacedIn(final SnapshotHead head, final long commonPosition)
+    {
+        final EpochChain other = head.chain();
+        final int established = other.newestEstablished();
+
+        return commonPosition < history.lastPosition() && !history.chain().isTrimmedAt(commonPosition) && established >= 0 &&
+            other.position(established) > commonPosition && other.epoch(established) > history.lastEpoch();
+    }
+
+    /**
      * Returns whether the position lies in trailing epochs that have no frames. Such a tail cannot lack a frame, whatever this
      * journal has retained.
      */
