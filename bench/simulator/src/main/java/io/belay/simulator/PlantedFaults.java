@@ -9,13 +9,13 @@ import java.util.List;
 final class PlantedFaults
 {
     private static final PlantedFault.Edit LAST_CHUNK_DROPPED = edit("SnapshotReceiver",
-        "        if (!hadHead)\n",
-        "        if (FetchState.FETCHING == state() && receivedLength() + length >= response.totalLength() &&\n" +
-        "            receivedLength() > response.headLength())\n" +
+        "        final boolean hadHead = null != head();\n",
+        "        final boolean hadHead = null != head();\n" +
+        "        if (hadHead && response.offset() == receivedLength() && receivedLength() + length >= response.totalLength())\n" +
         "        {\n" +
         "            transitionTo(FetchState.COMPLETE);\n" +
-        "        }\n" +
-        "        if (!hadHead)\n");
+        "            return;\n" +
+        "        }\n");
 
     /** Removes the check for late appends, which would mask other ordering bugs. */
     private static final PlantedFault.Edit LATE_APPENDS_TAKEN = edit("Admission",

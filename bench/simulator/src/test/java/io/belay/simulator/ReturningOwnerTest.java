@@ -21,7 +21,7 @@ class ReturningOwnerTest
     private static final int SUCCESSOR_FRAME_COUNT = 2;
 
     @ParameterizedTest
-    @CsvSource({"SNAPSHOTS,2", "SNAPSHOTS,8", "STREAMS,2", "STREAMS,8"})
+    @CsvSource({"SNAPSHOTS,2", "SNAPSHOTS,14", "STREAMS,2", "STREAMS,14"})
     void shouldRejoinAsStandby(final Mix mix, final int tailLength)
     {
         play(mix, (s) ->
@@ -37,7 +37,7 @@ class ReturningOwnerTest
     }
 
     @ParameterizedTest
-    @CsvSource({"FOLLOWERS_SNAPSHOTS,2", "FOLLOWERS_SNAPSHOTS,8", "FOLLOWERS_STREAMS,2", "FOLLOWERS_STREAMS,8"})
+    @CsvSource({"FOLLOWERS_SNAPSHOTS,2", "FOLLOWERS_SNAPSHOTS,14", "FOLLOWERS_STREAMS,2", "FOLLOWERS_STREAMS,14"})
     void shouldRejoinAsFollower(final Mix mix, final int tailLength)
     {
         play(mix, (s) ->
@@ -55,9 +55,9 @@ class ReturningOwnerTest
     private static void replaceOwnerWithTail(final SimFollowerScript s, final int length)
     {
         final long txid = s.history(s.alpha).lastTxid();
-        final SimClient client = s.connect(s.alpha, 0);
+        final List<SimClient> clients = List.of(s.connect(s.alpha, 0), s.connect(s.alpha, 0)); // One has too small a window.
         s.world.network().cut(SimWorld.ALPHA, SimWorld.BETA, true);
-        IntStream.range(0, length).forEach((i) -> client.append(s.marketId));
+        IntStream.range(0, length).forEach((i) -> clients.get(i % 2).append(s.marketId));
         s.await("the tail is fsynced", SWAP_NS, () -> txid + length <= s.alpha.replicas.get(s.marketId).durableTxid());
         s.world.kill(s.alpha);
         s.world.network().walLanes().forEach((lane) -> lane.loseTail(Integer.MAX_VALUE));

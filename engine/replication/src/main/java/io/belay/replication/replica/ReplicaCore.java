@@ -340,7 +340,8 @@ public final class ReplicaCore
         final long common = trimmed >= 0 ? history.chain().position(trimmed) :
             CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
         final boolean isTailReplaced = trimmed < 0 && nodeId != market.ownerNodeId && market.isTailReplacedIn(head, common);
-        if ((position <= history.lastPosition() && !isTailReplaced) || sink.isFailed())
+        final boolean isOutdated = head.isOfEntries() && head.numbers().txid() > history.lastTxid(); // It preceded a supersede.
+        if ((position <= history.lastPosition() && !isTailReplaced) || isOutdated || sink.isFailed())
         {
             return;
         }
@@ -353,11 +354,11 @@ public final class ReplicaCore
         }
 
         final boolean lacksFrames = head.isOfEntries() && commonTxid < head.numbers().txid();
-        if (isTailReplaced && (lacksFrames || position <= history.lastPosition()))
+        final boolean maySupersede = common == history.lastPosition() || market.maySupersedeAfter(common, commonTxid);
+        if (isTailReplaced && maySupersede && (lacksFrames || position <= history.lastPosition()))
         {
             // The uncommitted tail made this replica ask for a snapshot at a later txid than it needs.
-            if (common == history.lastPosition() ||
-                (market.maySupersedeAfter(common, commonTxid) && writer.supersede(market, common, commonTxid)))
+            if (common == history.lastPosition() || writer.supersede(market, common, commonTxid))
             {
                 restartCatchUp(market);
             }
@@ -368,7 +369,7 @@ public final class ReplicaCore
                 " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
                 null));
         }
-        else if (trimmed < 0 && common < history.lastPosition() && !market.maySupersedeAfter(common, commonTxid))
+        else if (trimmed < 0 && !maySupersede)
         {
             errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot is ignored because its " +
                 "history has diverged from the local journal; back up both journals before you empty either", null));

@@ -167,11 +167,14 @@ public final class FollowerReport
         deletedEntriesSummary = head;
     }
 
-    /** Returns a summary of the deleted entries that the node still lacks, or null if there are none. */
+    /**
+     * Returns a summary of the deleted entries that the node still lacks, or null if there are none. The position of a node that
+     * awaits a snapshot may include an uncommitted tail.
+     */
     public SnapshotHead deletedEntriesSummary()
     {
         final SnapshotHead head = deletedEntriesSummary;
 
-        return null == head || position >= head.numbers().position() ? null : head;
+        return null != head && (position < head.numbers().position() || FollowerState.AWAITING_SNAPSHOT == state) ? head : null;
     }
 }
