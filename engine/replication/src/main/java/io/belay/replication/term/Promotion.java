@@ -17,6 +17,8 @@ import io.belay.sbe.wal.HandoverCode;
 final class Promotion implements OwnerChange
 {
     private static final long REQUEST_TIMEOUT_NS = 100_000_000L;
+    /** As long as a stopping owner waits. Giving up releases it, so a short pause of the owner must not end the request. */
+    private static final long SHUTDOWN_REQUEST_TIMEOUT_NS = 1_000_000_000L;
     private static final long RETRY_NS = 20_000_000L;
     private static final long PASS_TIMEOUT_NS = 5_000_000_000L;
     private static final long ESTABLISH_TIMEOUT_NS = 10_000_000_000L;
@@ -43,6 +45,7 @@ final class Promotion implements OwnerChange
     private Phase phase = Phase.REQUESTING;
     private long deadlineNs;
     private long nextRequestNs;
+    private long claimNs;
 
     private enum Phase
     {
@@ -77,7 +80,7 @@ final class Promotion implements OwnerChange
         ownerNodeId = market.lastKnownOwnerNodeId();
         owner = ownerNodeId == node.id() ? null : nodes.publisher(ownerNodeId);
         final long nowNs = node.nanoTime();
-        deadlineNs = nowNs + (null == owner ? 0 : REQUEST_TIMEOUT_NS);
+        deadlineNs = nowNs + (null == owner ? 0 : isOwnerShuttingDown ? SHUTDOWN_REQUEST_TIMEOUT_NS : REQUEST_TIMEOUT_NS);
         nextRequestNs = nowNs;
     }
 
@@ -107,7 +110,7 @@ final class Promotion implements OwnerChange
     @Override
     public int step(final long nowNs)
     {
-        if (isOwnerShuttingDown && Phase.FINISHED != phase && !nodes.isShuttingDown(ownerNodeId))
+        if (isOwnerShuttingDown && Phase.FINISHED != phase && !nodes.isShuttingDown(ownerNodeId) && !mayAwaitOwner(nowNs))
         {
             return deferToFailover();
         }
@@ -126,6 +129,15 @@ final class Promotion implements OwnerChange
     public boolean isFinished()
     {
         return Phase.FINISHED == phase;
+    }
+
+    /**
+     * Returns whether to keep waiting for a silent owner that has passed the market. It may only be paused, and would then accept
+     * a term that this node has abandoned. The wait delays no failover, which is prepared after half of its timeout.
+     */
+    private boolean mayAwaitOwner(final long nowNs)
+    {
+        return Phase.CLAIMING == phase && nowNs - claimNs < market.definition.failoverAfterNs() / 2;
     }
 
     /** Abandons the promotion because the owner exited before handing over. Automatic failover then treats that as a crash. */
@@ -193,10 +205,10 @@ final class Promotion implements OwnerChange
     private void claim(final Term term)
     {
         phase = Phase.CLAIMING;
-        final long nowNs = node.nanoTime();
-        deadlineNs = nowNs + ESTABLISH_TIMEOUT_NS;
-        market.clients.admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
-        market.termStateMachine.begin(term, nowNs, "promoted");
+        claimNs = node.nanoTime();
+        deadlineNs = claimNs + ESTABLISH_TIMEOUT_NS;
+        market.clients.admission.pause(claimNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
+        market.termStateMachine.begin(term, claimNs, "promoted");
     }
 
     @Override

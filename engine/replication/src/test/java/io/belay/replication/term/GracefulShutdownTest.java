@@ -29,6 +29,7 @@ class GracefulShutdownTest
 {
     private static final String BTC = "BTC-USD";
     private static final long AFTER_NS = 500_000_000L;
+    private static final long HOUR_NS = 3600 * TestNodes.SECOND_NS;
 
     private TestNodes nodes = new TestNodes(2);
     private TestNode alpha = nodes.node(TestNodes.ALPHA);
@@ -63,7 +64,22 @@ class GracefulShutdownTest
 
     private void awaitPair(final TestNode owner)
     {
-        nodes.runUntil(() -> OwnerState.LIVE == owner.view(BTC).state() && 2 == owner.view(BTC).w());
+        nodes.runUntil(() -> isPairOwnedBy(owner));
+    }
+
+    private static boolean isPairOwnedBy(final TestNode owner)
+    {
+        return OwnerState.LIVE == owner.view(BTC).state() && 2 == owner.view(BTC).w();
+    }
+
+    /** Runs duty cycles, one per millisecond. */
+    private void advance(final int steps)
+    {
+        for (int i = 0; i < steps; i++)
+        {
+            nodes.nowNs += 1_000_000;
+            nodes.step();
+        }
     }
 
     @Test
@@ -245,6 +261,55 @@ class GracefulShutdownTest
         nodes.markets.forEach((market) -> assertEquals("DURABLE W=1", beta.append(market.name(), "b")));
     }
 
+    /** A busy machine or a garbage collection must not turn a planned stop into a crash, which would wait for the failover. */
+    @ParameterizedTest(name = "the owner stops: {0}, the stopping node is paused: {1}, for {2} ms")
+    @CsvSource({
+        "true, true, 150", "true, true, 700", "true, false, 150", "true, false, 700",
+        "false, true, 150", "false, true, 700", "false, false, 150", "false, false, 700"})
+    void shouldContinueWithoutStoppingNodeDespitePauseAtEachStep(
+        final boolean isOwnerStopping, final boolean isStoppingNodePaused, final long pauseMs)
+    {
+        for (int steps = 0; steps < 30; steps++)
+        {
+            reset(2);
+            live(0, HOUR_NS);
+            final TestNode stopping = isOwnerStopping ? alpha : beta;
+            final TestNode remaining = isOwnerStopping ? beta : alpha;
+            stopping.beginShutdown();
+            advance(steps);
+            final long pauseEndNs = nodes.nowNs + pauseMs * 1_000_000;
+            nodes.runAloneUntil(isStoppingNodePaused ? remaining : stopping, () -> nodes.nowNs >= pauseEndNs);
+            final long shutdownNs = shutDown(stopping);
+            nodes.pass(TestCluster.HEARTBEAT_NS);
+
+            final String context = "after " + steps + " steps: " + nodes;
+            assertEquals(OwnerState.LIVE, remaining.view(BTC).state(), context);
+            assertEquals("DURABLE W=1", remaining.append(BTC, "b"), context);
+            assertTrue(shutdownNs < 3 * TestCluster.HEARTBEAT_NS, context);
+        }
+    }
+
+    /** The standby still waits for the owner that it has asked for the market, and no failover is due. */
+    @Test
+    void shouldRecoverIfOwnerRestartsAfterKillAtEachShutdownStep()
+    {
+        for (int steps = 0; steps < 20; steps++)
+        {
+            reset(2);
+            live(0, HOUR_NS);
+            alpha.beginShutdown();
+            advance(steps);
+            alpha.kill();
+            nodes.pass(TestNodes.SECOND_NS);
+            alpha.start();
+            final long startNs = nodes.nowNs;
+            nodes.runUntil(() -> isPairOwnedBy(alpha) || isPairOwnedBy(beta));
+
+            assertTrue(nodes.nowNs - startNs < TestNodes.SECOND_NS, "after " + steps + " steps: " + (nodes.nowNs - startNs));
+            assertEquals("DURABLE W=2", (isPairOwnedBy(alpha) ? alpha : beta).append(BTC, "b"));
+        }
+    }
+
     /** After a kill at any step of the shutdown, the other node takes over as after a crash, and the pair recovers. */
     @Test
     void shouldSurviveKillAtEachShutdownStep()
@@ -254,12 +319,7 @@ class GracefulShutdownTest
             reset(2);
             live(0, AFTER_NS);
             alpha.beginShutdown();
-            for (int i = 0; i < steps; i++)
-            {
-                nodes.nowNs += 1_000_000;
-                nodes.step();
-            }
-
+            advance(steps);
             alpha.kill();
             final long killedNs = nodes.nowNs;
             nodes.runUntil(() -> OwnerState.LIVE == beta.view(BTC).state());
