@@ -117,11 +117,18 @@ public final class SnapshotReceiver extends FileReceiver<SnapshotReceipt>
     /** A source without a snapshot at the requested txid may still have the one that was partly received, if that is older. */
     private void dropUnavailablePartialFile()
     {
-        final StoredSnapshot newest = store.newest(marketId, 0);
-        if (fromTxid <= (null == newest ? 1 : newest.txid() + 1))
+        if (fromTxid <= txidAfterNewestSnapshot())
         {
             drop();
         }
+    }
+
+    /** Returns the first txid of the current market that no local snapshot covers. */
+    long txidAfterNewestSnapshot()
+    {
+        final StoredSnapshot newest = store.newest(marketId, 0);
+
+        return null == newest ? 1 : newest.txid() + 1;
     }
 
     private void onRejection(final SnapshotResponse response, final long nowNs)

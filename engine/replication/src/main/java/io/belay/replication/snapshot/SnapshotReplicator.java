@@ -277,8 +277,7 @@ public final class SnapshotReplicator
 
         if (isForJournal && null == stored)
         {
-            final StoredSnapshot newest = store.newest(download.market.marketId(), 0);
-            request(false, null == newest ? 1 : newest.txid() + 1, nowNs);
+            request(false, receiver.txidAfterNewestSnapshot(), nowNs);
             if (null != current)
             {
                 return;
