@@ -129,13 +129,13 @@ class DownloadTest extends FaultRig
     @Tag("slow")
     void shouldWaitForSlowResponseThatMakesProgress() throws IOException
     {
-        store = store(1, SHORT_STALL_MS);
+        store = store(1, LONG_STALL_MS);
         proxy.plan("", (call) ->
         {
             call.send(OK + "Content-Length: 15\r\n\r\n");
             for (int i = 0; i < 15; i++)
             {
-                delay(SHORT_STALL_MS / 10);
+                delay(LONG_STALL_MS / 10);
                 call.send("x");
             }
         });

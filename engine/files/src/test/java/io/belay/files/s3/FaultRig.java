@@ -34,6 +34,8 @@ abstract class FaultRig
     /** The smallest part size that S3 accepts. */
     static final int PART_BYTES = 5 << 20;
     static final long SHORT_STALL_MS = 1000;
+    /** For a test in which a timeout is a failure. A busy machine can pause the proxy for over a second. */
+    static final long LONG_STALL_MS = 4000;
 
     static S3Proxy server;
 

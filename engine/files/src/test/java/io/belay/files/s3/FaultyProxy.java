@@ -205,6 +205,14 @@ final class FaultyProxy implements AutoCloseable
             return leftBytes > 0;
         }
 
+        /** Reads part of the body without keeping it, because a large copy would cause a long garbage collection. */
+        void discard(final int bytes) throws IOException
+        {
+            final int count = Math.min(bytes, leftBytes);
+            in.skipNBytes(count);
+            leftBytes -= count;
+        }
+
         byte[] body() throws IOException
         {
             take(leftBytes);

@@ -215,7 +215,7 @@ class UploadTest extends FaultRig
     @Tag("slow")
     void shouldAbortStalledUploadButNotSlowOne() throws IOException
     {
-        store = store(new Limits(1, SHORT_STALL_MS, Long.MAX_VALUE, 1000), Map.of());
+        store = store(new Limits(1, LONG_STALL_MS, Long.MAX_VALUE, 1000), Map.of());
         proxy.plan("GET", error(404, "NoSuchKey"));
         proxy.plan("PUT", SILENCE);
         proxy.plan("POST", error(503, "SlowDown"));
@@ -225,10 +225,11 @@ class UploadTest extends FaultRig
             // Socket buffers hold several megabytes, whose progress the client cannot see.
             for (int i = 0; i < 15; i++)
             {
-                call.take(2 << 20);
-                delay(SHORT_STALL_MS / 10);
+                call.discard(2 << 20);
+                delay(LONG_STALL_MS / 10);
             }
 
+            call.discard(Integer.MAX_VALUE);
             answer(200, "", "").inject(call);
         });
 
