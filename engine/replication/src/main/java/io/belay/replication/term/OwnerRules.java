@@ -81,6 +81,12 @@ final class OwnerRules
         return hasBeenLive;
     }
 
+    /** Replaces {@link #onLivenessCheck} while a change is running. */
+    void onLivenessCheckDuringChange()
+    {
+        failoverCandidate.recordHeartbeats();
+    }
+
     /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
     OwnershipDecision onLivenessCheck()
     {

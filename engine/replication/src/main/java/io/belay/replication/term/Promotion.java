@@ -17,8 +17,8 @@ import io.belay.sbe.wal.HandoverCode;
 final class Promotion implements OwnerChange
 {
     private static final long REQUEST_TIMEOUT_NS = 100_000_000L;
-    /** As long as a stopping owner waits. Giving up releases it, so a short pause of the owner must not end the request. */
-    private static final long SHUTDOWN_REQUEST_TIMEOUT_NS = 1_000_000_000L;
+    /** Longer than a stopping owner waits. Giving up releases it, so a short pause of the owner must not end the request. */
+    private static final long SHUTDOWN_TIMEOUT_NS = 2_000_000_000L;
     private static final long RETRY_NS = 20_000_000L;
     private static final long PASS_TIMEOUT_NS = 5_000_000_000L;
     private static final long ESTABLISH_TIMEOUT_NS = 10_000_000_000L;
@@ -33,6 +33,7 @@ final class Promotion implements OwnerChange
     private final ReplicaStatusSurvey survey;
     private final PeerPublisher owner;
     private final int ownerNodeId;
+    private final long startNs;
     /** Whether the market fails back when the previous owner returns. */
     private boolean needsFailback;
     /** Whether the presumed owner has responded that it does not own the market. */
@@ -45,7 +46,6 @@ final class Promotion implements OwnerChange
     private Phase phase = Phase.REQUESTING;
     private long deadlineNs;
     private long nextRequestNs;
-    private long claimNs;
 
     private enum Phase
     {
@@ -79,9 +79,9 @@ final class Promotion implements OwnerChange
         handoverId = node.nextSession();
         ownerNodeId = market.lastKnownOwnerNodeId();
         owner = ownerNodeId == node.id() ? null : nodes.publisher(ownerNodeId);
-        final long nowNs = node.nanoTime();
-        deadlineNs = nowNs + (null == owner ? 0 : isOwnerShuttingDown ? SHUTDOWN_REQUEST_TIMEOUT_NS : REQUEST_TIMEOUT_NS);
-        nextRequestNs = nowNs;
+        startNs = node.nanoTime();
+        deadlineNs = startNs + (null == owner ? 0 : isOwnerShuttingDown ? SHUTDOWN_TIMEOUT_NS : REQUEST_TIMEOUT_NS);
+        nextRequestNs = startNs;
     }
 
     /** Starts a promotion in response to an unsolicited Pass from the owner. */
@@ -103,6 +103,7 @@ final class Promotion implements OwnerChange
         isOwnerShuttingDown = false;
         survey = null;
         owner = nodes.publisher(ownerNodeId);
+        startNs = node.nanoTime();
         phase = Phase.AWAITING_PASS;
         onPass(ownerNodeId, handoverId, lastPosition, lastTxid);
     }
@@ -110,7 +111,7 @@ final class Promotion implements OwnerChange
     @Override
     public int step(final long nowNs)
     {
-        if (isOwnerShuttingDown && Phase.FINISHED != phase && !nodes.isShuttingDown(ownerNodeId) && !mayAwaitOwner(nowNs))
+        if (isOwnerShuttingDown && Phase.FINISHED != phase && hasOwnerExited(nowNs))
         {
             return deferToFailover();
         }
@@ -132,12 +133,15 @@ final class Promotion implements OwnerChange
     }
 
     /**
-     * Returns whether to keep waiting for a silent owner that has passed the market. It may only be paused, and would then accept
-     * a term that this node has abandoned. The wait delays no failover, which is prepared after half of its timeout.
+     * Returns whether the stopping owner counts as exited. Its notices also end if it is only paused, so this node waits
+     * longer, unless that would delay a failover, which is prepared after half of its timeout.
      */
-    private boolean mayAwaitOwner(final long nowNs)
+    private boolean hasOwnerExited(final long nowNs)
     {
-        return Phase.CLAIMING == phase && nowNs - claimNs < market.definition.failoverAfterNs() / 2;
+        final long failoverAfterNs = market.definition.failoverAfterNs();
+        final long waitNs = 0 == failoverAfterNs ? SHUTDOWN_TIMEOUT_NS : Math.min(SHUTDOWN_TIMEOUT_NS, failoverAfterNs / 2);
+
+        return !nodes.isShuttingDown(ownerNodeId) && nowNs - startNs >= waitNs;
     }
 
     /** Abandons the promotion because the owner exited before handing over. Automatic failover then treats that as a crash. */
@@ -205,10 +209,10 @@ final class Promotion implements OwnerChange
     private void claim(final Term term)
     {
         phase = Phase.CLAIMING;
-        claimNs = node.nanoTime();
-        deadlineNs = claimNs + ESTABLISH_TIMEOUT_NS;
-        market.clients.admission.pause(claimNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
-        market.termStateMachine.begin(term, claimNs, "promoted");
+        final long nowNs = node.nanoTime();
+        deadlineNs = nowNs + ESTABLISH_TIMEOUT_NS;
+        market.clients.admission.pause(nowNs + OwnerChangeRunner.PAUSE_TIMEOUT_NS);
+        market.termStateMachine.begin(term, nowNs, "promoted");
     }
 
     @Override

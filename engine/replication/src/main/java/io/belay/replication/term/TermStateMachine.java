@@ -385,6 +385,10 @@ final class TermStateMachine
         {
             apply(market.rules.onLivenessCheck(), nowNs);
         }
+        else if (!market.isOwner())
+        {
+            market.rules.onLivenessCheckDuringChange();
+        }
         else if (OwnerState.LIVE == market.state() && 2 == market.term.w())
         {
             market.rules.prepareSwap(nowNs);

@@ -261,7 +261,7 @@ class GracefulShutdownTest
         nodes.markets.forEach((market) -> assertEquals("DURABLE W=1", beta.append(market.name(), "b")));
     }
 
-    /** A busy machine or a garbage collection must not turn a planned stop into a crash, which would wait for the failover. */
+    /** A busy machine or a garbage collection must not turn a planned stop into a crash, which would wait for the timeout. */
     @ParameterizedTest(name = "the owner stops: {0}, the stopping node is paused: {1}, for {2} ms")
     @CsvSource({
         "true, true, 150", "true, true, 700", "true, false, 150", "true, false, 700",
@@ -269,23 +269,60 @@ class GracefulShutdownTest
     void shouldContinueWithoutStoppingNodeDespitePauseAtEachStep(
         final boolean isOwnerStopping, final boolean isStoppingNodePaused, final long pauseMs)
     {
-        for (int steps = 0; steps < 30; steps++)
+        for (int steps = 0; steps < 20; steps++)
         {
-            reset(2);
-            live(0, HOUR_NS);
-            final TestNode stopping = isOwnerStopping ? alpha : beta;
-            final TestNode remaining = isOwnerStopping ? beta : alpha;
-            stopping.beginShutdown();
-            advance(steps);
-            final long pauseEndNs = nodes.nowNs + pauseMs * 1_000_000;
-            nodes.runAloneUntil(isStoppingNodePaused ? remaining : stopping, () -> nodes.nowNs >= pauseEndNs);
-            final long shutdownNs = shutDown(stopping);
-            nodes.pass(TestCluster.HEARTBEAT_NS);
+            assertStopSurvivesPause(0, HOUR_NS, isOwnerStopping, isStoppingNodePaused, steps, pauseMs);
+            assertStopSurvivesPause(HOUR_NS, 0, isOwnerStopping, isStoppingNodePaused, steps, pauseMs);
+        }
+    }
 
-            final String context = "after " + steps + " steps: " + nodes;
-            assertEquals(OwnerState.LIVE, remaining.view(BTC).state(), context);
-            assertEquals("DURABLE W=1", remaining.append(BTC, "b"), context);
-            assertTrue(shutdownNs < 3 * TestCluster.HEARTBEAT_NS, context);
+    private void assertStopSurvivesPause(
+        final long degradeAfterNs,
+        final long failoverAfterNs,
+        final boolean isOwnerStopping,
+        final boolean isStoppingNodePaused,
+        final int steps,
+        final long pauseMs)
+    {
+        reset(2);
+        live(degradeAfterNs, failoverAfterNs);
+        final TestNode stopping = isOwnerStopping ? alpha : beta;
+        final TestNode remaining = isOwnerStopping ? beta : alpha;
+        stopping.beginShutdown();
+        advance(steps);
+        final long pauseEndNs = nodes.nowNs + pauseMs * 1_000_000;
+        nodes.runAloneUntil(isStoppingNodePaused ? remaining : stopping, () -> nodes.nowNs >= pauseEndNs);
+        final long shutdownNs = shutDown(stopping);
+        nodes.pass(TestCluster.HEARTBEAT_NS);
+
+        final String context = "after " + steps + " steps, with a failover after " + failoverAfterNs + " ns: " + nodes;
+        assertEquals(OwnerState.LIVE, remaining.view(BTC).state(), context);
+        assertEquals("DURABLE W=1", remaining.append(BTC, "b"), context);
+        assertTrue(shutdownNs < 3 * TestCluster.HEARTBEAT_NS, context);
+        stopping.start();
+        nodes.pass(10 * TestNodes.SECOND_NS);
+        assertTrue(isPairOwnedBy(alpha), context + nodes);
+    }
+
+    /** The standby waits for the owner's response, but that must neither prevent nor restart the failover timeout. */
+    @ParameterizedTest
+    @CsvSource({"500, 10", "30000, 100"})
+    void shouldFailOverOnTimeAfterKillAtEachShutdownStep(final long failoverAfterMs, final int delayIncrementMs)
+    {
+        for (int delayMs = 0; delayMs < 100; delayMs += delayIncrementMs) // Varies the time since the last heartbeat.
+        {
+            for (int steps = 0; steps < 10; steps++)
+            {
+                reset(2);
+                live(0, failoverAfterMs * 1_000_000);
+                advance(delayMs);
+                alpha.beginShutdown();
+                advance(steps);
+                alpha.kill();
+                nodes.pass(failoverAfterMs * 1_000_000 + 2 * TestCluster.HEARTBEAT_NS);
+
+                assertEquals(OwnerState.LIVE, beta.view(BTC).state(), "after " + delayMs + " ms and " + steps + " steps");
+            }
         }
     }
 
