@@ -46,8 +46,8 @@ final class FailoverCandidate
         timeoutTicks = (market.definition.failoverAfterNs() + tickNs - 1) / tickNs;
     }
 
-    /** Records the owner's new heartbeats. One that is recorded late would restart the failover timeout. */
-    void recordHeartbeats()
+    /** Returns whether this node should take over. Called at every liveness check while another node owns the market. */
+    boolean isDue()
     {
         final SharedMarketStates.SharedState sharedState = market.sharedState();
         final long heartbeatCount = sharedState.heartbeatCount();
@@ -56,18 +56,12 @@ final class FailoverCandidate
             lastHeartbeatCount = heartbeatCount;
             liveness.onHeartbeat(sharedState.followedNodeId());
         }
-    }
 
-    /** Returns whether this node should take over. Called at every liveness check while another node owns the market. */
-    boolean isDue()
-    {
-        recordHeartbeats();
         if (0 == timeoutTicks)
         {
             return false;
         }
 
-        final SharedMarketStates.SharedState sharedState = market.sharedState();
         final int ownerNodeId = market.lastKnownOwnerNodeId();
         final EpochChain chain = sharedState.chain();
         if (chain != lastChain && market.definition.hasFollowers())

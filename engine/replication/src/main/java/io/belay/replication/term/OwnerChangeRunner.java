@@ -30,6 +30,18 @@ final class OwnerChangeRunner
         return null != current;
     }
 
+    /** A stopping owner may die or stall before it passes the market, so waiting for it must not delay a failover. */
+    boolean allowsFailover()
+    {
+        return null == current || (current instanceof final Promotion promotion && promotion.isAwaitingStoppingOwner());
+    }
+
+    /** Ends the change that {@link #allowsFailover() allowed} a failover, if there is one. */
+    void onFailover()
+    {
+        current = null;
+    }
+
     void begin(final OwnerChange next)
     {
         current = next;

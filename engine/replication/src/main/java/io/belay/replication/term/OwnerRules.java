@@ -81,13 +81,7 @@ final class OwnerRules
         return hasBeenLive;
     }
 
-    /** Replaces {@link #onLivenessCheck} while a change is running. */
-    void onLivenessCheckDuringChange()
-    {
-        failoverCandidate.recordHeartbeats();
-    }
-
-    /** Checks for failover. Called at every liveness check while another node owns the market and no change is running. */
+    /** Checks for failover. Called at every liveness check while another node owns the market and no change prevents it. */
     OwnershipDecision onLivenessCheck()
     {
         if (market.isFenced() || isForeignFollower() || !failoverCandidate.isDue())

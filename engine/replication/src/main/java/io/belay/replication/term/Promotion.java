@@ -132,6 +132,11 @@ final class Promotion implements OwnerChange
         return Phase.FINISHED == phase;
     }
 
+    boolean isAwaitingStoppingOwner()
+    {
+        return isOwnerShuttingDown && (Phase.REQUESTING == phase || Phase.AWAITING_PASS == phase);
+    }
+
     /**
      * Returns whether the stopping owner counts as exited. Its notices also end if it is only paused, so this node waits
      * longer, unless that would delay a failover, which is prepared after half of its timeout.

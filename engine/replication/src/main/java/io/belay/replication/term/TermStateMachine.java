@@ -381,13 +381,14 @@ final class TermStateMachine
     /** Runs the failover check. Called several times per heartbeat interval. */
     void checkLiveness(final long nowNs)
     {
-        if (!market.isOwner() && !market.ownerChangeRunner.isBusy())
+        if (!market.isOwner() && market.ownerChangeRunner.allowsFailover())
         {
-            apply(market.rules.onLivenessCheck(), nowNs);
-        }
-        else if (!market.isOwner())
-        {
-            market.rules.onLivenessCheckDuringChange();
+            final OwnershipDecision failover = market.rules.onLivenessCheck();
+            if (null != failover)
+            {
+                market.ownerChangeRunner.onFailover();
+                apply(failover, nowNs);
+            }
         }
         else if (OwnerState.LIVE == market.state() && 2 == market.term.w())
         {

@@ -29,6 +29,7 @@ class GracefulShutdownTest
 {
     private static final String BTC = "BTC-USD";
     private static final long AFTER_NS = 500_000_000L;
+    private static final long NOTICE_TIMEOUT_NS = 500_000_000L;
     private static final long HOUR_NS = 3600 * TestNodes.SECOND_NS;
 
     private TestNodes nodes = new TestNodes(2);
@@ -306,7 +307,7 @@ class GracefulShutdownTest
 
     /** The standby waits for the owner's response, but that must neither prevent nor restart the failover timeout. */
     @ParameterizedTest
-    @CsvSource({"500, 10", "30000, 100"})
+    @CsvSource({"300, 50", "500, 10", "30000, 100"})
     void shouldFailOverOnTimeAfterKillAtEachShutdownStep(final long failoverAfterMs, final int delayIncrementMs)
     {
         for (int delayMs = 0; delayMs < 100; delayMs += delayIncrementMs) // Varies the time since the last heartbeat.
@@ -319,11 +320,27 @@ class GracefulShutdownTest
                 alpha.beginShutdown();
                 advance(steps);
                 alpha.kill();
-                nodes.pass(failoverAfterMs * 1_000_000 + 2 * TestCluster.HEARTBEAT_NS);
+                // A standby that has begun its term abandons it only when the notices have expired.
+                final long abandonNs = OwnerState.FOLLOWING == beta.view(BTC).state() ? 0 : NOTICE_TIMEOUT_NS;
+                nodes.pass(Math.max(failoverAfterMs * 1_000_000, abandonNs) + 3 * TestCluster.HEARTBEAT_NS / 2);
 
                 assertEquals(OwnerState.LIVE, beta.view(BTC).state(), "after " + delayMs + " ms and " + steps + " steps");
             }
         }
+    }
+
+    /** Such an owner sends its notices, but responds to no request. */
+    @Test
+    void shouldFailOverOnTimeFromStoppingOwnerWhoseDiskHasStalled()
+    {
+        live(0, AFTER_NS);
+        alpha.isDiskBusy = true;
+        nodes.pass(TestCluster.DISK_TIMEOUT_NS + TestCluster.HEARTBEAT_NS);
+        assertEquals(OwnerState.FOLLOWING, beta.view(BTC).state());
+        alpha.beginShutdown();
+        nodes.pass(AFTER_NS + TestCluster.HEARTBEAT_NS);
+
+        assertEquals(OwnerState.LIVE, beta.view(BTC).state());
     }
 
     /** The standby still waits for the owner that it has asked for the market, and no failover is due. */
