@@ -1124,7 +1124,7 @@ final class PlantedFaults
             edit("ReplicaMarket", "if (null != follower && commonTxid < history.lastTxid() && ", "if (commonTxid < 0 && ")),
         fault("rebase-over-a-frame-before-a-forced-promotion", "R6: a snapshot does not replace those frames either",
             Scenario.FOLLOWER_HAS_A_LOST_FRAME_BEYOND_RETENTION, 1,
-            edit("ReplicaCore", "!market.follower.prepareRebase(common, commonTxid)", "common < 0")),
+            edit("ReplicaRebase", "!market.follower.prepareRebase(common, commonTxid)", "common < 0")),
         fault("hide-a-rejected-snapshot-from-the-follower", "a follower reports another history even beyond retention",
             Scenario.FOLLOWER_REJECTS_A_SNAPSHOT, 1,
             edit("SharedMarketStates", "followerProgress.onDivergedSnapshot(head);", "")),

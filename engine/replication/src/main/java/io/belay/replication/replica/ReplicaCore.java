@@ -52,6 +52,7 @@ public final class ReplicaCore
     private final UnsyncedMarkets unsynced;
     private final Int2IntCounterMap heartbeatCounts = new Int2IntCounterMap(0);
     private final ReplicaJournalWriter writer;
+    private final ReplicaRebase rebase;
     private final TailSender tailSender;
     private final Crc32c crc = new Crc32c();
     private final FrameBatch batch = new FrameBatch();
@@ -76,6 +77,7 @@ public final class ReplicaCore
             (market, cause) -> breakSession(market, ResponseCode.SERVER_INTERNAL, cause);
         writer = new ReplicaJournalWriter(sink, errorHandler, onFailed);
         unsynced = new UnsyncedMarkets(writer, pendingResponses);
+        rebase = new ReplicaRebase(nodeId, sink, writer, errorHandler);
         tailSender = new TailSender(sink, output, onFailed);
     }
 
@@ -317,65 +319,13 @@ public final class ReplicaCore
     }
 
     /**
-     * Rebases a market on a snapshot head, when retention at the other node has deleted entries that this replica lacks. If
-     * frames are missing, the head belongs to a stored snapshot and the log continues after that snapshot. If only control
-     * entries are missing, the head summarises them and the local frames remain valid. The session then ends, so that the owner
-     * opens a new one and sends the entries that follow.
+     * Rebases a market on a snapshot head; see {@link ReplicaRebase}. The session then ends, so that the owner opens a new one
+     * and sends the entries that follow.
      */
     public void onBase(final SnapshotHead head)
     {
         final ReplicaMarket market = markets.get(head.numbers().marketId());
-        if (null != market) // Otherwise it has been deleted.
-        {
-            rebase(market, head);
-        }
-    }
-
-    private void rebase(final ReplicaMarket market, final SnapshotHead head)
-    {
-        final MarketHistory history = market.history;
-        final long position = head.numbers().position();
-        // The end of a trimmed epoch is unknown, so only its start is taken as common. The head covers what was committed in it.
-        final int trimmed = market.lastEpochTrimmedIn(head, sink.journalId());
-        final long common = trimmed >= 0 ? history.chain().position(trimmed) :
-            CommonPoint.position(history.chain(), history.lastPosition(), head.chain(), position);
-        final boolean isTailReplaced = trimmed < 0 && nodeId != market.ownerNodeId && market.isTailReplacedIn(head, common);
-        final boolean isOutdated = head.isOfEntries() && head.numbers().txid() > history.lastTxid(); // It preceded a supersede.
-        if ((position <= history.lastPosition() && !isTailReplaced) || isOutdated || sink.isFailed())
-        {
-            return;
-        }
-
-        final long commonTxid = trimmed >= 0 ? history.chain().firstTxid(trimmed) - 1 : CommonPoint.firstTxidAfter(
-            history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
-        if (null != market.follower && !market.follower.prepareRebase(common, commonTxid))
-        {
-            return;
-        }
-
-        final boolean lacksFrames = head.isOfEntries() && commonTxid < head.numbers().txid();
-        final boolean maySupersede = common == history.lastPosition() || market.maySupersedeAfter(common, commonTxid);
-        if (isTailReplaced && maySupersede && (lacksFrames || position <= history.lastPosition()))
-        {
-            // The uncommitted tail made this replica ask for a snapshot at a later txid than it needs.
-            if (common == history.lastPosition() || writer.supersede(market, common, commonTxid))
-            {
-                restartCatchUp(market);
-            }
-        }
-        else if (lacksFrames)
-        {
-            errorHandler.onError(new ReplicationException("market " + market.name + ": txids " + (commonTxid + 1) +
-                " to " + head.numbers().txid() + " have been deleted by retention at the other node: store a snapshot there",
-                null));
-        }
-        else if (trimmed < 0 && !maySupersede)
-        {
-            errorHandler.onError(new ReplicationException("market " + market.name + ": a snapshot is ignored because its " +
-                "history has diverged from the local journal; back up both journals before you empty either", null));
-        }
-        else if ((!head.isOfEntries() || common == history.lastPosition() || writer.supersede(market, common, commonTxid)) &&
-            writer.rebase(market, head))
+        if (null != market && rebase.apply(market, head)) // The market may have been deleted.
         {
             restartCatchUp(market);
         }
