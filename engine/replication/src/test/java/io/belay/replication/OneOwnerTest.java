@@ -1,6 +1,7 @@
 package io.belay.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -10,6 +11,8 @@ import io.belay.replication.log.OwnerState;
 import io.belay.sbe.client.Command;
 import io.belay.wire.MarketId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Once all nodes are connected, a market has exactly one owner, which has every acknowledged frame. */
 class OneOwnerTest
@@ -108,6 +111,38 @@ class OneOwnerTest
         assertEquals("DURABLE W=2", alpha.append(BTC, "c"));
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
         assertEquals(List.of("1:a", "2:b", "3:c"), gamma.frames(BTC));
+    }
+
+    /**
+     * Alpha, the configured owner, has left the market to beta and gamma. It reaches the emptied beta before gamma does, although
+     * only gamma can restore the log. After a restart with an empty disk, alpha also considers itself the owner again.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRestoreEmptiedOwnerFromItsStandbyAlthoughAnotherNodeReachesItFirst(final boolean isAlphaEmptied)
+    {
+        startDegrading(3);
+        assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
+        assertEquals("DONE W=2 ", alpha.command(Command.HANDOVER, BTC, TestNodes.BETA));
+        nodes.pass(TestNodes.SECOND_NS);
+        assertEquals("DONE W=2 ", beta.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
+        assertEquals("DURABLE W=2", beta.append(BTC, "b"));
+        alpha.kill();
+        beta.kill();
+        alpha.journal = isAlphaEmptied ? new MemoryJournal(500) : alpha.journal;
+        beta.journal = new MemoryJournal(600);
+        nodes.cut(TestNodes.BETA, TestNodes.GAMMA, true);
+        alpha.start();
+        beta.start();
+        nodes.pass(10 * TestNodes.SECOND_NS);
+        assertNotEquals(OwnerState.LIVE, beta.view(BTC).state(), "the market has started again without its frames");
+        alpha.kill();
+        alpha.start();
+        nodes.cut(TestNodes.BETA, TestNodes.GAMMA, false);
+        nodes.runUntil(() -> OwnerState.LIVE == beta.view(BTC).state());
+
+        assertEquals("DURABLE W=2", beta.append(BTC, "c"));
+        assertEquals(List.of("1:a", "2:b", "3:c"), beta.frames(BTC));
     }
 
     /**

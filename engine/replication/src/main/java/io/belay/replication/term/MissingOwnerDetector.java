@@ -72,11 +72,17 @@ final class MissingOwnerDetector
         else if (nowNs - missingSinceNs > timeoutNs())
         {
             isMissing = false;
+            if (sharedState.chain().isEmpty())
+            {
+                // An emptied node has nothing to resume. It also notifies nobody, because an emptied creator of the epoch would
+                // try to restore its log from this node.
+                return null;
+            }
+
             final PeerPublisher epochCreator = nodes.publisher(Epoch.nodeId(epoch));
             if (null == epochCreator)
             {
-                // An emptied node has nothing to resume. It waits for the notice of a node that can restore its log.
-                return sharedState.chain().isEmpty() ? null : onHello(node.id(), epoch, 0);
+                return onHello(node.id(), epoch, 0);
             }
 
             epochCreator.hello(market.log().marketId(), epoch, CommonPoint.origin(sharedState.chain()));
