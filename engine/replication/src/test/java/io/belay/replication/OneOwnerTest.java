@@ -211,6 +211,49 @@ class OneOwnerTest
         assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
     }
 
+    /** Alpha has seen the market's epochs at beta, so two empty journals do not mean that the market is new. */
+    @Test
+    void shouldKeepWaitingForThatNodeWhenTheFormerStandbysDiskIsReplacedToo()
+    {
+        replaceDiskOfAlphaWhileGammaIsSilent();
+        beta.kill();
+        beta.journal = new MemoryJournal(600);
+        beta.start();
+        nodes.pass(10 * TestNodes.SECOND_NS);
+        assertEquals(OwnerState.OPENING_STANDBY, alpha.view(BTC).state(), nodes::toString);
+        assertTrue(alpha.view(BTC).problem().contains("node 'gamma' is unresponsive"), nodes::toString);
+
+        cutOffGamma(false);
+        nodes.runUntil(() -> OwnerState.LIVE == alpha.view(BTC).state());
+        assertEquals("DURABLE W=2", alpha.append(BTC, "c"));
+        assertEquals(List.of("1:a", "2:b", "3:c"), alpha.frames(BTC));
+    }
+
+    /** Delta was down while the market moved to beta and gamma, and still considers the emptied alpha its owner. */
+    @Test
+    void shouldNotRestoreEmptiedNodeFromFormerStandbyBesideTheCurrentOwner()
+    {
+        startDegrading(4);
+        final TestNode delta = nodes.node(TestNodes.DELTA);
+        assertEquals("DONE W=2 ", alpha.command(Command.ASSIGN, BTC, TestNodes.DELTA));
+        assertEquals("DURABLE W=2", alpha.append(BTC, "a"));
+        delta.kill();
+        nodes.runUntil(() -> 1 == alpha.view(BTC).w() && OwnerState.LIVE == alpha.view(BTC).state());
+        assertEquals("DONE W=2 ", alpha.command(Command.ASSIGN, BTC, TestNodes.BETA));
+        assertEquals("DONE W=2 ", alpha.command(Command.HANDOVER, BTC, TestNodes.BETA));
+        nodes.pass(TestNodes.SECOND_NS);
+        assertEquals("DONE W=2 ", beta.command(Command.ASSIGN, BTC, TestNodes.GAMMA));
+        alpha.kill();
+        alpha.journal = new MemoryJournal(500);
+        alpha.start();
+        nodes.pass(10 * TestNodes.SECOND_NS);
+        delta.start();
+        nodes.pass(20 * TestNodes.SECOND_NS);
+
+        assertEquals(OwnerState.FOLLOWING, alpha.view(BTC).state(), nodes::toString);
+        assertEquals("DURABLE W=2", beta.append(BTC, "b"));
+    }
+
     @Test
     void shouldContinueWithSurvivingDataAfterForcedPromotion()
     {

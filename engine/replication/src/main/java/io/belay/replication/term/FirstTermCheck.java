@@ -94,13 +94,17 @@ final class FirstTermCheck
         final int newest = reportedChain.newestEstablished();
         newestReportedEpoch = newest < 0 ? newestReportedEpoch : Math.max(newestReportedEpoch, reportedChain.epoch(newest));
 
-        final boolean mayRestore = !market.log().chain().isEmpty() || mayBegin(nowNs);
+        final boolean mayRestore = !market.log().chain().isEmpty() || hasWaited(nowNs);
         final String unresponsiveNode = mayRestore && market.log().chain().isEmpty() ? unresponsiveNode() : null;
-        if (null != unresponsiveNode && !isOwnershipUnknown)
+        if (null != unresponsiveNode)
         {
+            // Set at each call, because a restart of the standby replaces the problem.
             market.problem(ReplicaErrorMessages.mayHaveNewerEntries(
                 market.name(), unresponsiveNode, nodes.name(market.term.linkNodeId())));
-            market.report(market.problem(), null);
+            if (!isOwnershipUnknown)
+            {
+                market.report(market.problem(), null);
+            }
         }
 
         isOwnershipUnknown = null != unresponsiveNode;
@@ -130,10 +134,19 @@ final class FirstTermCheck
     }
 
     /**
-     * Returns whether a term may start, because no node has reported a newer epoch within the waiting time. The caller polls this
-     * method, which sends and repeats the requests.
+     * Returns whether a term may start. The caller polls this method. An empty journal is known to have lost the market once any
+     * node has reported an epoch, so it then waits for all nodes even if the standby is empty too.
      */
     boolean mayBegin(final long nowNs)
+    {
+        final EpochChain chain = market.log().chain();
+        final boolean isMarketLost = chain.isEmpty() && Epoch.NONE != newestReportedEpoch;
+
+        return isMarketLost ? mayRestoreFrom(chain, nowNs) : hasWaited(nowNs);
+    }
+
+    /** Returns whether no node has reported a newer epoch within the waiting time. Sends and repeats the requests. */
+    private boolean hasWaited(final long nowNs)
     {
         final int standbyNodeId = market.term.linkNodeId();
         if (isCheckUnnecessary() || !nodes.hasPeerOtherThan(standbyNodeId))

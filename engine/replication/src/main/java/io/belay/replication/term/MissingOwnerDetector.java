@@ -49,8 +49,7 @@ final class MissingOwnerDetector
     {
         final SharedMarketStates.SharedState sharedState = market.sharedState();
         reportForeignCluster(sharedState.foreignNodeId());
-        final long epoch =
-            Math.max(sharedState.newestEstablished(), Math.max(newestReportedEpoch, sharedState.newestReportedEpoch()));
+        final long epoch = newestKnownEpoch();
         final long heartbeatCount = sharedState.heartbeatCount();
         final boolean hasHeartbeat = heartbeatCount != lastHeartbeatCount && !sharedState.isIdle() && market.isFollowingAnother();
         final boolean isOwnerless = !hasHeartbeat && Epoch.NONE == sharedState.successor() && !market.isFenced();
@@ -91,6 +90,14 @@ final class MissingOwnerDetector
         return null;
     }
 
+    /** Returns the newest established epoch that is in the local journal, or that another node has reported. */
+    private long newestKnownEpoch()
+    {
+        final SharedMarketStates.SharedState sharedState = market.sharedState();
+
+        return Math.max(sharedState.newestEstablished(), Math.max(newestReportedEpoch, sharedState.newestReportedEpoch()));
+    }
+
     /**
      * Returns the timeout, which grows with the number of markets because each heartbeat covers only some of them, in rotation.
      */
@@ -122,7 +129,8 @@ final class MissingOwnerDetector
 
         if (localChain.isEmpty())
         {
-            return OwnershipDecision.begin(
+            // A sender that lacks a reported epoch is a former standby, and the market may be live on other nodes.
+            return epoch < newestKnownEpoch() ? null : OwnershipDecision.begin(
                 market.replicatedTerm(Claim.OWNS, fromNodeId), "the local disk was replaced after this node became the owner");
         }
 
