@@ -264,6 +264,11 @@ class OneOwnerTest
 
         assertEquals("DURABLE W=2", beta.append(BTC, "c"));
         assertEquals(List.of("1:a", "2:c"), alpha.frames(BTC));
+
+        // Alpha no longer waits for gamma, so it can hand the market over like any owner.
+        assertEquals("DONE W=2 ", beta.command(Command.HANDOVER, BTC, TestNodes.ALPHA));
+        nodes.pass(TestNodes.SECOND_NS);
+        assertEquals("DONE W=2 ", alpha.command(Command.HANDOVER, BTC, TestNodes.BETA));
     }
 
     /** The former standby has an uncommitted frame at a position that another entry has since taken. */

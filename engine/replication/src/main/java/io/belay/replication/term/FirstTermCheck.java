@@ -66,6 +66,7 @@ final class FirstTermCheck
     void complete()
     {
         isComplete = true;
+        isOwnershipUnknown = false;
         market.sharedStateWriter().blockRestore(false);
         followerNodeIds.clear();
         reportedNodeIds.clear();
