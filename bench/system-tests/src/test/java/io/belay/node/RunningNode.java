@@ -26,6 +26,7 @@ public final class RunningNode implements AutoCloseable
         this.config = config;
     }
 
+    /** Returns once the node has failed or published its first status, which its agents do after {@link Node#launch} returns. */
     public static RunningNode launch(final NodeConfig config)
     {
         final RunningNode running = new RunningNode(config);
@@ -33,6 +34,16 @@ public final class RunningNode implements AutoCloseable
             config,
             new PrintStream(running.err, true, StandardCharsets.UTF_8),
             (cause) -> running.failure.compareAndSet(null, cause));
+        try
+        {
+            Await.until(
+                config.self().name() + " has started", () -> !running.isRunning() || !running.status().starting(), running::err);
+        }
+        catch (final RuntimeException | AssertionError ex)
+        {
+            running.crash();
+            throw ex;
+        }
 
         return running;
     }
