@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -15,6 +16,8 @@ import javax.net.ssl.TrustManagerFactory;
 record TestCertificate(Path certificate, Path key, SSLContext clientContext)
 {
     private static final String PASSWORD = "password";
+    /** The random search for the primes of keytool's default, 3,072 bits, can take ten seconds of CPU time. */
+    private static final String RSA_BITS = "2048";
 
     static TestCertificate create(final Path directory, final String algorithm)
         throws IOException, InterruptedException, GeneralSecurityException
@@ -27,11 +30,15 @@ record TestCertificate(Path certificate, Path key, SSLContext clientContext)
         throws IOException, InterruptedException, GeneralSecurityException
     {
         final Path file = directory.resolve(algorithm + ".p12");
-        Programs.run(directory, List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-            "-J-XX:TieredStopAtLevel=1", "-J-Dkeystore.pkcs12.keyPbeIterationCount=1", "-J-Dkeystore.pkcs12.macIterationCount=1",
+        final List<String> command = new ArrayList<>(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1", "-J-Dkeystore.pkcs12.macIterationCount=1",
             "-J-Dkeystore.pkcs12.certPbeIterationCount=1", "-genkeypair", "-keyalg", algorithm, "-alias", "gateway",
             "-startdate", "-" + ageDays + "d", "-validity", "90",
-            "-dname", "CN=" + algorithm, "-keystore", file.toString(), "-storepass", PASSWORD), "");
+            "-dname", "CN=" + algorithm, "-keystore", file.toString(), "-storepass", PASSWORD));
+        // The C2 compiler shortens the slowest searches for primes, but costs more than it saves for an elliptic curve key.
+        command.addAll("RSA".equals(algorithm) ? List.of("-keysize", RSA_BITS) : List.of("-J-XX:TieredStopAtLevel=1"));
+        Programs.run(directory, command, "");
         final KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
         final TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
