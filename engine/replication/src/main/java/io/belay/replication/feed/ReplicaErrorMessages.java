@@ -80,7 +80,7 @@ public final class ReplicaErrorMessages
         return "this node's disk was replaced, and node '" + unresponsiveNode +
             "' is unresponsive and may have newer entries than '" +
             standby + "'. Start that node; if it will never return, 'belay promote --node " + standby +
-            " --market " + market + " --accept-loss' continues with the remaining entries";
+            " --market " + market + " --accept-loss' continues with that node's entries, or from txid 1 if it has none";
     }
 
     /**

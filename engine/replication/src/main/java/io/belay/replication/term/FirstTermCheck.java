@@ -95,6 +95,12 @@ final class FirstTermCheck
         final int newest = reportedChain.newestEstablished();
         newestReportedEpoch = newest < 0 ? newestReportedEpoch : Math.max(newestReportedEpoch, reportedChain.epoch(newest));
 
+        return isWaitForAllNodesOver(nowNs);
+    }
+
+    /** Makes an empty journal wait until every other node has responded, and blocks its restore meanwhile. */
+    private boolean isWaitForAllNodesOver(final long nowNs)
+    {
         final boolean mayRestore = !market.log().chain().isEmpty() || hasWaited(nowNs);
         final String unresponsiveNode = mayRestore && market.log().chain().isEmpty() ? unresponsiveNode() : null;
         if (null != unresponsiveNode)
@@ -140,10 +146,9 @@ final class FirstTermCheck
      */
     boolean mayBegin(final long nowNs)
     {
-        final EpochChain chain = market.log().chain();
-        final boolean isMarketLost = chain.isEmpty() && Epoch.NONE != newestReportedEpoch;
+        final boolean isMarketLost = market.log().chain().isEmpty() && Epoch.NONE != newestReportedEpoch;
 
-        return isMarketLost ? mayRestoreFrom(chain, nowNs) : hasWaited(nowNs);
+        return isMarketLost ? isWaitForAllNodesOver(nowNs) : hasWaited(nowNs);
     }
 
     /** Returns whether no node has reported a newer epoch within the waiting time. Sends and repeats the requests. */
