@@ -506,13 +506,14 @@ final class FollowedMarket
             throw replaced("has only reached txid " + txidBefore + " before position " + next + ", although txid " + txid +
                 " was read at position " + position);
         }
-        else if (next > consumedPosition + 1 && !isPositionUnknown && isGapEmpty(nextEpoch, buffer, offset))
+        else if (next > consumedPosition + 1 && !isPositionUnknown && canCrossGap(nextEpoch, buffer, offset))
         {
             isMatched = true;
         }
         else if (next != consumedPosition + 1 && !isPositionUnknown)
         {
-            throw retired(name, "position " + (consumedPosition + 1), next);
+            throw isWholeEntries && isMatched && txid == txidBefore ?
+                controlEntriesRetired(next) : retired(name, "position " + (consumedPosition + 1), next);
         }
         else if (isMatched && 0 != position && txidBefore < txid)
         {
@@ -545,9 +546,24 @@ final class FollowedMarket
             "snapshot, or read from a node that still has them");
     }
 
-    /** Returns whether a gap contains no frame of any history, as when retention has deleted an idle market's last frame. */
-    private boolean isGapEmpty(final long nextEpoch, final DirectBuffer buffer, final int offset)
+    private ReaderException controlEntriesRetired(final long next)
     {
+        return ReaderException.of(ReaderException.Code.RETIRED, name, "has no position " + (consumedPosition + 1) +
+            " here any more, the next one is " + next + ": retention has deleted control entries in between, but no frame. " +
+            "Read from a node that still has them, or start after them, at the position '0 " + (next - 1) + " " + txid + "'");
+    }
+
+    /**
+     * Returns whether the reader can cross a gap: the gap precedes the txid at which it starts, or contains no frame of any
+     * history, as when retention has deleted an idle market's last frame.
+     */
+    private boolean canCrossGap(final long nextEpoch, final DirectBuffer buffer, final int offset)
+    {
+        if (0 == position && Entry.txidBefore(buffer, offset) <= txid)
+        {
+            return true;
+        }
+
         return (!isWholeEntries || Entry.position(buffer, offset) == position + 1) &&
             txid == Entry.txidBefore(buffer, offset) && (0 == epoch || epoch == nextEpoch ||
             (null != deleted && deleted.includes(epoch, position)) ||

@@ -23,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 class FollowedMarketTest
@@ -587,5 +588,56 @@ class FollowedMarketTest
         commit(6);
 
         assertEquals(List.of("1 a", "2 b"), deliver());
+    }
+
+    /** Commits positions 1 and 2, and then the frames at 6 and 7, as in a replica that has been sent a summary of 3 to 5. */
+    private List<Long> positionsAroundAGap(final boolean isWholeEntries, final ReadPosition from)
+    {
+        final FollowedMarket market = new FollowedMarket(MARKET, MarketId.of(MARKET), isWholeEntries);
+        final WalEntries entries = new WalEntries(MARKET);
+        market.begin(from);
+        for (int position = 1; position <= 7; position++)
+        {
+            final WalEntries entry = 2 == position || position > 5 ? entries.frame("a") : entries.epochStart(ALPHA);
+            if (position <= 2 || position > 5)
+            {
+                market.onEntry(entry.buffer(), 0, entry.length());
+            }
+        }
+
+        market.sampleWatermarks(7, 3, 0);
+        market.applyWatermarks();
+        final List<Long> positions = new ArrayList<>();
+        market.deliver((frame) -> positions.add(frame.position()), view, 100);
+
+        return positions;
+    }
+
+    @Test
+    void shouldNameThePositionAtWhichADropCopyContinuesAfterAGapWithoutFrames()
+    {
+        final ReaderException error =
+            assertThrows(ReaderException.class, () -> positionsAroundAGap(true, ReadPosition.BEGINNING));
+
+        assertEquals(ReaderException.Code.RETIRED, error.code());
+        assertTrue(error.getMessage().contains("'0 5 1'"), error::getMessage);
+        assertEquals(List.of(6L, 7L), positionsAroundAGap(true, new ReadPosition(0, 5, 1)));
+    }
+
+    @Test
+    void shouldNotOfferToSkipAGapThatHidesWhetherTheHistoryIsTheSame()
+    {
+        final ReadPosition inTheGap = new ReadPosition(idleHistory().chain().epoch(1), 3, 1);
+        final ReaderException error = assertThrows(ReaderException.class, () -> positionsAroundAGap(true, inTheGap));
+
+        assertTrue(error.getMessage().contains("Start from the newest snapshot"), error::getMessage);
+    }
+
+    @Test
+    void shouldIgnoreAGapBeforeTheTxidAtWhichAReaderStarts()
+    {
+        assertEquals(List.of(7L), positionsAroundAGap(false, ReadPosition.before(3)));
+        assertEquals(List.of(7L), positionsAroundAGap(true, ReadPosition.before(3)));
+        assertEquals(List.of(6L, 7L), positionsAroundAGap(true, ReadPosition.before(2)));
     }
 }
