@@ -105,9 +105,17 @@ public final class CommonPoint
     {
         final int newest = earlier.newestEstablished();
 
-        return newest >= 0 && later.hasTrimmed(earlier.epoch(newest), earlier.position(newest)) && isSame(
+        return endsInTrimmedEpoch(earlier, later) && isSame(
             earlier, TrimmedChains.branchOf(earlier, newest),
             later, TrimmedChains.branchOf(later, later.indexAt(earlier.position(newest))));
+    }
+
+    /** Returns whether the newest established epoch of a history, of which the end suffices, is trimmed in another one. */
+    private static boolean endsInTrimmedEpoch(final EpochChain earlier, final EpochChain later)
+    {
+        final int newest = earlier.newestEstablished();
+
+        return newest >= 0 && later.hasTrimmed(earlier.epoch(newest), earlier.position(newest));
     }
 
     /**
@@ -157,9 +165,10 @@ public final class CommonPoint
      * Returns whether a replica's log has diverged from the owner's: the replica has an established epoch that the owner lacks,
      * although the owner has later epochs.
      * <p>
-     * Two cases do not count as divergence. If the owner's chain is a prefix of the replica's, the owner's journal has lost
-     * entries, and the owner fetches them from the replica. If the owner has sent only epochs newer than all of the replica's, it
-     * may have the older ones too.
+     * Three cases do not count as divergence. If the owner's chain is a prefix of the replica's, the owner's journal has lost
+     * entries, and the owner fetches them from the replica. If it ends in epochs that the replica has trimmed, it may be a
+     * prefix, which only the owner can tell from its entire chain. If the owner has sent only epochs newer than all of the
+     * replica's, it may have the older ones too.
      *
      * @param localChain    the replica's chain.
      * @param ownerChain the part of its chain that the owner has sent.
@@ -171,7 +180,7 @@ public final class CommonPoint
         final boolean isOwnerChainPrefix =
             ownerChain.isEmpty() || (shared >= 0 && ownerChain.epoch(ownerChain.size() - 1) == localChain.epoch(shared));
 
-        return !isOwnerChainPrefix && !isOlder(localChain, ownerChain) &&
+        return !isOwnerChainPrefix && !endsInTrimmedEpoch(ownerChain, localChain) && !isOlder(localChain, ownerChain) &&
             isEstablishedFrom(localChain, shared < 0 ? 0 : localChain.position(shared) + 1);
     }
 
@@ -234,7 +243,7 @@ public final class CommonPoint
 
     /**
      * Returns the first epoch that a replica includes when it sends its chain to an owner. This is normally the newest shared
-     * epoch, so that the owner receives all epochs that it may lack.
+     * epoch, so that the owner receives all epochs that it may lack. An owner that ends in trimmed epochs needs the origin too.
      *
      * @param localChain    the replica's chain.
      * @param ownerChain the part of its chain that the owner has sent.
@@ -248,7 +257,7 @@ public final class CommonPoint
             return localChain.firstStated();
         }
 
-        return Math.max(0, shared);
+        return endsInTrimmedEpoch(ownerChain, localChain) ? 0 : Math.max(0, shared);
     }
 
     /**

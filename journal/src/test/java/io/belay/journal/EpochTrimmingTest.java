@@ -43,6 +43,18 @@ class EpochTrimmingTest
     }
 
     @Test
+    void shouldLetAnOwnerThatEndsInTrimmedEpochsCompareTheEntireChains()
+    {
+        final EpochChain replica = grow(grow(chain(20), 1, FORCED), 40, 1);
+        replica.trimBefore(55);
+        final EpochChain owner = grow(grow(chain(20), 1, FORCED), 5, 1);
+
+        assertTrue(CommonPoint.hasDiverged(replica, chain(25)), "it went on while the other node was promoted");
+        assertFalse(CommonPoint.hasDiverged(replica, owner));
+        assertEquals(0, CommonPoint.firstIndexToSend(replica, owner));
+    }
+
+    @Test
     void shouldFindTheSameCommonPointUnlessItIsTrimmedAndNeverALaterOne()
     {
         final Random random = new Random(69);

@@ -36,6 +36,8 @@ enum Scenario
     RETURNS_AFTER_A_TRIM(Mix.SNAPSHOTS, (script) -> script.trimming().returnWithAnUncommittedTail()),
     /** R7: the same in a market that has had no frame since. */
     RETURNS_AFTER_A_TRIM_WHILE_IDLE(Mix.SNAPSHOTS, (script) -> script.trimming().returnToAnIdleMarket()),
+    /** R7: the owner's disk is restored from a copy that ends in an epoch which the standby has since trimmed. */
+    OWNER_RESTORED_BEFORE_A_TRIM(Mix.SNAPSHOTS, (script) -> script.trimming().restoreOwner()),
     /** R9: the standby acknowledges before the owner's disk does, and restarts with an empty disk. */
     EMPTIED_AFTER_ITS_ACK(SimScript::countAnEmptiedDisk),
     /** R9: the standby's disk loses acknowledged entries, and their ack arrives in the owner's next epoch. */

@@ -132,11 +132,18 @@ final class SimDisk
         return kept < tail;
     }
 
-    /** Drops the last entries although they were fsynced. Call only while the process is down. */
-    void loseTail()
+    /** Returns a random sequence that a few fsynced entries follow. */
+    int randomSequenceNearEnd()
     {
         final int count = (int)journal.durableSequence();
-        journal = journal.cutBehind(count - (0 == count ? 0 : 1 + random.nextInt(Math.min(count, TAIL_COUNT_MAX))));
+
+        return count - (0 == count ? 0 : 1 + random.nextInt(Math.min(count, TAIL_COUNT_MAX)));
+    }
+
+    /** Drops the entries after a sequence although they were fsynced. Call only while the process is down. */
+    void loseEntriesAfter(final long sequence)
+    {
+        journal = journal.cutBehind(sequence);
     }
 
     /** Returns another disk with a copy of this journal. */

@@ -630,12 +630,17 @@ final class SimNode
         world.durable(nodeId).onReplaced(disk.journal());
     }
 
-    /** Drops the last entries of the disk. The process must be down. */
+    /** Drops a random number of the last entries of the disk. The process must be down. */
     void loseTail()
+    {
+        loseEntriesAfter(disk.randomSequenceNearEnd());
+    }
+
+    void loseEntriesAfter(final long sequence)
     {
         world.check();
         world.inject(Fault.LOST_FORCED_TAIL, () -> "the disk of " + this + " loses its last entries");
-        disk.loseTail();
+        disk.loseEntriesAfter(sequence);
         world.durable(nodeId).onReplaced(disk.journal());
     }
 

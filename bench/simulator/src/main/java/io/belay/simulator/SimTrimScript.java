@@ -3,7 +3,7 @@ package io.belay.simulator;
 import io.belay.journal.EpochChain;
 import io.belay.journal.MarketHistory;
 
-/** The steps of the scenarios in which a replica returns after the owner has trimmed the epoch in which that replica ends. */
+/** The steps of the scenarios in which a replica returns after the other one has trimmed the epoch in which it ends. */
 final class SimTrimScript
 {
     private static final int RESTART_COUNT = 6;
@@ -50,6 +50,21 @@ final class SimTrimScript
         returnAfterRetention(true);
     }
 
+    /** The owner's log goes back to an epoch without frames. All that it then lacks are control entries. */
+    void restoreOwner()
+    {
+        restart(alpha, 2, 1);
+        storeSnapshot(alpha);
+        restart(alpha, 1, 0);
+        final long lastSequence = alpha.disk.journal().durableSequence();
+        restart(alpha, RESTART_COUNT, 0);
+        world.kill(alpha);
+        alpha.loseEntriesAfter(lastSequence);
+        script.endSources();
+        trimAtBeta();
+        returnAlpha(alpha);
+    }
+
     private void restart(final SimNode node, final int count, final int frameCount)
     {
         for (int i = 0; i < count; i++)
@@ -62,40 +77,50 @@ final class SimTrimScript
         }
     }
 
-    private void storeSnapshot()
+    private void storeSnapshot(final SimNode owner)
     {
         final SimMarket market = world.ledger().market(marketId);
         final long txid = market.lastAcknowledged().txid;
-        script.addReadyClient(beta).store(market, txid, world.archive().stateAfter(market, txid));
+        script.addReadyClient(owner).store(market, txid, world.archive().stateAfter(market, txid));
         script.settle();
     }
 
-    private void returnAfterRetention(final boolean isIdle)
+    private void trimAtBeta()
     {
-        storeSnapshot();
         world.refreshDurable();
         beta.disk.journal().retireBefore(beta.disk.journal().durableSequence());
         beta.snapshots().retire();
         final EpochChain absent = historyOf(alpha).chain();
         Property.ALIVE.check(
             historyOf(beta).chain().isTrimmedAt(absent.position(absent.size() - 1)), () -> "the epoch was not trimmed");
+    }
+
+    private void returnAfterRetention(final boolean isIdle)
+    {
+        storeSnapshot(beta);
+        trimAtBeta();
 
         // The owner adopts the journal's chain with its next term, and its snapshots then have that chain.
         restart(beta, 1, 0);
         if (!isIdle)
         {
             script.append(beta, 1);
-            storeSnapshot();
+            storeSnapshot(beta);
         }
 
+        returnAlpha(beta);
+    }
+
+    private void returnAlpha(final SimNode owner)
+    {
         alpha.start();
         for (int i = 0; i < RESTART_COUNT; i++)
         {
             script.settle();
         }
 
-        Property.ALIVE.check(2 == script.view(beta).w() && script.isLive(beta), () -> script.view(beta).problem());
-        script.append(beta, 3);
+        Property.ALIVE.check(2 == script.view(owner).w() && script.isLive(owner), () -> script.view(owner).problem());
+        script.append(owner, 3);
     }
 
     private MarketHistory historyOf(final SimNode node)

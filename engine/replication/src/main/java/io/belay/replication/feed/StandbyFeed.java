@@ -170,7 +170,13 @@ public final class StandbyFeed
         final long common = CommonPoint.position(history.chain(), last, slot.chain, slot.reportedPosition);
         if (common == last && slot.reportedPosition > last && market.isBetweenTerms())
         {
-            return market.mayRestoreFrom(slot.chain, nowNs) ? tailFetcher.drive(nowNs) : 0;
+            return restoreFrom(last + 1, nowNs);
+        }
+
+        if (market.isBetweenTerms() && CommonPoint.isTrimmedPrefix(history.chain(), slot.chain))
+        {
+            // The standby has deleted that position, so it responds by offering a snapshot or a summary, which replaces the tail.
+            return restoreFrom(history.chain().position(history.chain().newestEstablished()), nowNs);
         }
 
         if (0 == slot.reportedPosition && last > 0 && market.isBetweenTerms() && !market.mayBegin(nowNs))
@@ -202,6 +208,11 @@ public final class StandbyFeed
         link.catchUp.add(this, common);
 
         return 1;
+    }
+
+    private int restoreFrom(final long position, final long nowNs)
+    {
+        return market.mayRestoreFrom(slot.chain, nowNs) ? tailFetcher.drive(position, nowNs) : 0;
     }
 
     /**

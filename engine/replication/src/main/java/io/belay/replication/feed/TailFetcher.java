@@ -39,22 +39,22 @@ final class TailFetcher
         open = false;
     }
 
-    /** Requests the missing entries, and repeats the request if none has arrived within the retry interval. */
-    int drive(final long nowNs)
+    /** Requests the entries from a position on, and repeats the request if none has arrived within the retry interval. */
+    int drive(final long fromPosition, final long nowNs)
     {
         if (open && nowNs - retryTimeNs < 0)
         {
             return 0;
         }
 
-        if (!link.publisher.tailRequest(market.log().marketId(), slot, market.log().lastPosition() + 1))
+        if (!link.publisher.tailRequest(market.log().marketId(), slot, fromPosition))
         {
             return 0;
         }
 
         if (!open)
         {
-            market.problem("restoring positions " + (market.log().lastPosition() + 1) + " to " + slot.reportedPosition +
+            market.problem("restoring positions " + fromPosition + " to " + slot.reportedPosition +
                 " from standby " + link.standbyName);
         }
 
