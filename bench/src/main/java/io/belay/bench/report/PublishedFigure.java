@@ -85,9 +85,10 @@ record PublishedFigure(String label, double value, String unit, double spread, G
 
     private String text(final double number)
     {
-        if (0 == number)
+        final boolean isCount = null != goal && 0 == goal.must() && number == Math.rint(number);
+        if (0 == number || isCount)
         {
-            return "0";
+            return Long.toString(Math.round(number));
         }
 
         return NS_PER_UNIT.containsKey(unit) ? NumberText.time(number * NS_PER_UNIT.get(unit)) :

@@ -125,6 +125,7 @@ class FigurePagesTest
             | Listed | 2.00 × | 10 % | ≥ 1.5 × |
             | missed, not listed | 1.20 s |  | ≤ 250 ms, **missed** |
             | zero in most rounds | 0 |  | ≤ 1 × |
+            | a count | 1 |  | 0, **missed** |
 
             <!-- end of figures -->
             """), page);
@@ -204,6 +205,7 @@ class FigurePagesTest
             new Goal("met: listed", 2, 0.1, "x", 3, 1.5, 3, false, Goal.MUST, null),
             new Goal("missed, not listed", 1200, 0, "ms", 1, 250, 20, true, Goal.MISSED, null),
             new Goal("zero in most rounds", 0, Double.POSITIVE_INFINITY, "x", 3, 1, 1, true, Goal.MUST, null),
+            new Goal("a count", 1, 0, "failovers", 1, 0, 0, true, Goal.MISSED, null),
             new Goal("unmeasured", 0, 0, "x", 0, 1, 1, true, Goal.UNKNOWN, "not measured"));
         final Environment machine = new Environment(2, cpu, 1L << 34, "Linux 6.18.0", "none", "none", "OpenJDK 17", List.of(),
             "data", "ext4 on /dev/vda", "write back", "dev", commit, "1.51.0");
