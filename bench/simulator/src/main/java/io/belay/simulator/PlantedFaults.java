@@ -231,6 +231,8 @@ final class PlantedFaults
                 "        current = Epoch.next(highest, nodeId);",
                 "        highest = highestEver;\n" +
                 "        current = Epoch.NONE == highest ? Epoch.next(highest, nodeId) : highest;")),
+        fault("ask-only-the-emptied-standby", "R5: an emptied owner finds its log at a third node", Mix.LOST_DISKS, 1_128_601,
+            edit("ReplicaStatusHandler", "market.rules.onStandbyOwnedElsewhere();", "")),
         fault("go-on-with-less-than-was-acknowledged",
             "R5: txids that both replicas of the newest epoch have lost are not reused", Scenario.LOST_BEFORE_IT_WAS_FILLED, 1,
             edit("StandbyFeed",

@@ -212,7 +212,16 @@ final class FirstTermCheck
     /** Asks while the standby is down, so that the operator learns what the followers have. The check itself starts later. */
     void askWithoutStandby()
     {
-        if (market.definition.hasFollowers() && market.log().chain().isEmpty())
+        if (market.definition.hasFollowers())
+        {
+            askIfEmpty();
+        }
+    }
+
+    /** Asks the nodes other than the standby for their newest epoch, if the local journal is empty. */
+    void askIfEmpty()
+    {
+        if (market.log().chain().isEmpty())
         {
             nodes.requestStatusFromPeers(REQUEST_ID, market.log().marketId(), market.term.linkNodeId());
         }

@@ -336,6 +336,15 @@ final class OwnerRules
         }
     }
 
+    /**
+     * Handles a standby that knows of another history, but cannot name its owner. An emptied node has only heard of a forced
+     * promotion, so the log is on a third node.
+     */
+    void onStandbyOwnedElsewhere()
+    {
+        firstTermCheck.askIfEmpty();
+    }
+
     /** Returns whether the check with the other nodes allows a term to start. The caller polls this method. */
     boolean mayBegin(final long nowNs)
     {

@@ -215,6 +215,11 @@ public final class ReplicaStatusHandler
         }
         else
         {
+            if (StateReason.OWNED == reason)
+            {
+                market.rules.onStandbyOwnedElsewhere();
+            }
+
             reject(
                 slot,
                 StateReason.DIVERGED == reason ?
