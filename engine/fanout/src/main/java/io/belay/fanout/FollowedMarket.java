@@ -1,6 +1,7 @@
 package io.belay.fanout;
 
 import io.belay.fanout.internal.DeletedEntries;
+import io.belay.journal.EpochChain;
 import io.belay.journal.HlcText;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotHeadCodec;
@@ -45,6 +46,11 @@ final class FollowedMarket
     private boolean isPositionUnknown;
     private boolean requiresFirstFrame;
     private long handledPosition;
+    /**
+     * The first of the handled control entries that the last entry has superseded, or 0. They are lost, unless the next entry is
+     * a base that has trimmed their epoch: a replica supersedes such entries although they may be committed.
+     */
+    private long supersededPosition;
     private long committedPosition;
     private long committedTxid;
     private long sampledPosition;
@@ -96,6 +102,7 @@ final class FollowedMarket
         requiresFirstFrame = from.requiresFirstFrame();
         consumedPosition = isMatched ? position : position - 1;
         handledPosition = 0;
+        supersededPosition = 0;
         committedPosition = 0;
         committedTxid = 0;
         sampledPosition = 0;
@@ -213,7 +220,7 @@ final class FollowedMarket
         {
             lastEpoch = 0;
             deleted = null == deleted ? null : deleted.truncateFrom(Entry.position(buffer, offset), Entry.txid(buffer, offset));
-            onSuperseded(Entry.position(buffer, offset));
+            onSuperseded(Entry.position(buffer, offset), Entry.txid(buffer, offset));
         }
         else if (Entry.HISTORY_BASE == templateId)
         {
@@ -281,9 +288,19 @@ final class FollowedMarket
 
     private void onBase(final SnapshotHead head)
     {
+        if (0 != supersededPosition && (null == head || !head.chain().isTrimmedAt(supersededPosition)))
+        {
+            throw divergedAt(supersededPosition);
+        }
+
+        supersededPosition = 0;
         if (null == head || !head.isOfEntries())
         {
             buffered.clear(); // A snapshot covers the buffered entries.
+        }
+        else
+        {
+            discardTrimmedTail(head.chain(), head.numbers().txid());
         }
 
         if (null != head)
@@ -292,8 +309,25 @@ final class FollowedMarket
         }
     }
 
+    /** Discards the buffered control entries in trimmed epochs after the last frame, because they may not be committed. */
+    private void discardTrimmedTail(final EpochChain chain, final long lastTxid)
+    {
+        for (int i = chain.size() - 1; i >= 0 && chain.firstTxid(i) > lastTxid; i--)
+        {
+            if (chain.isTrimmed(i))
+            {
+                buffered.truncateFrom(chain.position(i));
+            }
+        }
+    }
+
     private void notePrefix(final DirectBuffer buffer, final int offset)
     {
+        if (0 != supersededPosition)
+        {
+            throw divergedAt(supersededPosition);
+        }
+
         if (Entry.epoch(buffer, offset) != lastEpoch)
         {
             lastEpoch = Entry.epoch(buffer, offset);
@@ -310,14 +344,19 @@ final class FollowedMarket
         }
     }
 
-    private void onSuperseded(final long first)
+    private void onSuperseded(final long first, final long firstTxid)
     {
         buffered.truncateFrom(first);
         if (first <= handledPosition)
         {
-            throw ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has diverged at position " + first +
-                ", although position " + handledPosition + " was read: an operator has accepted the loss of the entries in " +
-                "between. Undo their effects, and read again from there");
+            if (firstTxid <= txid)
+            {
+                throw divergedAt(first);
+            }
+
+            supersededPosition = first;
+
+            return;
         }
 
         provenPosition = Math.min(provenPosition, first - 1);
@@ -327,6 +366,13 @@ final class FollowedMarket
             consumedPosition = first - 1;
             consumedByProof = consumedPosition;
         }
+    }
+
+    private ReaderException divergedAt(final long first)
+    {
+        return ReaderException.of(ReaderException.Code.ANOTHER_HISTORY, name, "has diverged at position " + first +
+            ", although position " + handledPosition + " was read: an operator has accepted the loss of the entries in " +
+            "between. Undo their effects, and read again from there");
     }
 
     /** Samples the node's watermarks. They are valid once everything that is in the journal at this moment has been read. */

@@ -582,12 +582,87 @@ class FollowedMarketTest
         final WalEntries before = new WalEntries(MARKET);
         take(before.epochStart(ALPHA));
         take(before.frame("a"));
-        final ExpandableArrayBuffer base = new ExpandableArrayBuffer();
-        followed.onEntry(base, 0, SnapshotHead.ofEntries(idleHistory(), 5, 1, 1).encodeBase(base, 1 << 16));
+        takeBase(followed, idleHistory());
         take(log.frame("b"));
         commit(6);
 
         assertEquals(List.of("1 a", "2 b"), deliver());
+    }
+
+    /** Reads the first four entries of {@link #idleHistory()}, the last of which is then superseded. */
+    private WalEntries supersedeHandledControlEntry()
+    {
+        final WalEntries replica = new WalEntries(MARKET);
+        take(replica.epochStart(ALPHA));
+        take(replica.frame("a"));
+        take(replica.epochStart(ALPHA));
+        final long liveEpoch = replica.epoch();
+        take(replica.epochStart(ALPHA));
+        commit(4);
+        assertEquals(List.of("1 a"), deliver());
+        take(replica.supersede(1, 0, liveEpoch));
+
+        return replica;
+    }
+
+    private static void takeBase(final FollowedMarket market, final MarketHistory history)
+    {
+        final ExpandableArrayBuffer base = new ExpandableArrayBuffer();
+        market.onEntry(base, 0, SnapshotHead.ofEntries(history, 5, 1, 1).encodeBase(base, 1 << 16));
+    }
+
+    private static void assertAnotherHistory(final Executable step)
+    {
+        assertEquals(ReaderException.Code.ANOTHER_HISTORY, assertThrows(ReaderException.class, step).code());
+    }
+
+    @Test
+    void shouldFailWhenAnotherEntryReplacesHandledControlEntries()
+    {
+        assertAnotherHistory(() -> take(supersedeHandledControlEntry().epochStart(2)));
+    }
+
+    @Test
+    void shouldFailWhenABaseThatIsNotTrimmedReplacesHandledControlEntries()
+    {
+        assertAnotherHistory(() ->
+        {
+            supersedeHandledControlEntry();
+            takeBase(followed, idleHistory());
+        });
+    }
+
+    @Test
+    void shouldContinueWhenATrimmedBaseReplacesHandledControlEntries()
+    {
+        supersedeHandledControlEntry();
+        final MarketHistory history = idleHistory();
+        history.chain().trimBefore(3);
+        takeBase(followed, history);
+        take(log.frame("b"));
+        commit(6);
+
+        assertEquals(List.of("2 b"), deliver());
+    }
+
+    @Test
+    void shouldNotDeliverAControlEntryThatATrimmedBaseHasReplaced()
+    {
+        final FollowedMarket dropCopy = new FollowedMarket(MARKET, MarketId.of(MARKET), true);
+        final WalEntries replica = new WalEntries(MARKET);
+        dropCopy.begin(ReadPosition.BEGINNING);
+        dropCopy.onEntry(replica.epochStart(ALPHA).buffer(), 0, replica.length());
+        dropCopy.onEntry(replica.frame("a").buffer(), 0, replica.length());
+        dropCopy.onEntry(replica.epochStart(2).buffer(), 0, replica.length());
+        final MarketHistory history = idleHistory();
+        history.chain().trimBefore(3);
+        takeBase(dropCopy, history);
+        dropCopy.sampleWatermarks(5, 1, 0);
+        dropCopy.applyWatermarks();
+
+        final List<Long> positions = new ArrayList<>();
+        dropCopy.deliver((frame) -> positions.add(frame.position()), view, 100);
+        assertEquals(List.of(1L, 2L), positions);
     }
 
     /** Commits positions 1 and 2, and then the frames at 6 and 7, as in a replica that has been sent a summary of 3 to 5. */

@@ -53,6 +53,11 @@ public final class TestEntries
 
     public UnsafeBuffer start(final long epoch, final long position, final long firstTxid)
     {
+        return start(epoch, position, firstTxid, Alone.STANDBY);
+    }
+
+    public UnsafeBuffer start(final long epoch, final long position, final long firstTxid, final Alone permitHolder)
+    {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final EpochStartEncoder start = new EpochStartEncoder();
         start.wrapAndApplyHeader(buffer, 0, header)
@@ -70,7 +75,7 @@ public final class TestEntries
             .ownerNodeId(TestCluster.ALPHA)
             .standbyNodeId(TestCluster.BETA)
             .w((short)2)
-            .alone(Alone.STANDBY)
+            .alone(permitHolder)
             .lossAccepted(BooleanType.F)
             .vouched(BooleanType.F);
         start.chainCount(0);

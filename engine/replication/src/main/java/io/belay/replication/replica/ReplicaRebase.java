@@ -45,7 +45,10 @@ final class ReplicaRebase
 
         final long commonTxid = trimmed >= 0 ? history.chain().firstTxid(trimmed) - 1 : CommonPoint.firstTxidAfter(
             history.chain(), history.lastTxid(), head.chain(), head.numbers().txid()) - 1;
-        if (null != market.follower && !market.follower.prepareRebase(common, commonTxid))
+        // A tail without frames may have the established EpochStart that revoked this journal's permit. If it were superseded, a
+        // crash before the base would give the permit back.
+        final boolean keepsTail = trimmed >= 0 && commonTxid == history.lastTxid();
+        if (!keepsTail && null != market.follower && !market.follower.prepareRebase(common, commonTxid))
         {
             return false;
         }
@@ -70,7 +73,7 @@ final class ReplicaRebase
                 "both journals before you empty either");
         }
 
-        return (!head.isOfEntries() || supersedeTail(market, common, commonTxid)) && writer.rebase(market, head);
+        return (keepsTail || !head.isOfEntries() || supersedeTail(market, common, commonTxid)) && writer.rebase(market, head);
     }
 
     /** Supersedes the entries after the common position, if there are any. Returns false if that fails. */

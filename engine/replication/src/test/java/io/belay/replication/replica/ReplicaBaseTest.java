@@ -6,20 +6,28 @@ import static io.belay.replication.replica.TestReplica.OWNER_INSTANCE;
 import static io.belay.replication.replica.TestReplica.SECOND_EPOCH;
 import static io.belay.replication.replica.TestReplica.SESSION;
 import static io.belay.replication.replica.TestReplica.SOURCE;
+import static io.belay.replication.replica.TestReplica.THIRD_EPOCH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.List;
 
 import io.belay.journal.FileSnapshotStore;
 import io.belay.journal.MarketHistory;
 import io.belay.journal.SnapshotConfig;
 import io.belay.journal.SnapshotHead;
 import io.belay.journal.SnapshotWriter;
+import io.belay.replication.TestCluster;
+import io.belay.sbe.wal.Alone;
 import io.belay.wire.Entry;
+import io.belay.wire.Epoch;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a replica accepts a snapshot as the base of its history. */
 class ReplicaBaseTest
@@ -87,6 +95,39 @@ class ReplicaBaseTest
         replica.journal.full(false);
         replica.core.onBase(head(FIRST_EPOCH, 1));
         assertEquals(10, replica.market.history.lastTxid());
+    }
+
+    /** The third epoch takes the permit from this replica, which stops before it learns that the epoch is established. */
+    @ParameterizedTest
+    @ValueSource(ints = { 0, 1 })
+    void shouldNotRegainThePermitIfTheDiskFillsUpDuringTheRebaseOfATrimmedLog(final int appendCount)
+    {
+        final MarketHistory owner = new MarketHistory(MARKET);
+        replica.openMatched(THIRD_EPOCH);
+        for (final UnsafeBuffer entry : List.of(
+            replica.entries.start(FIRST_EPOCH, 1, 1), replica.entries.established(FIRST_EPOCH, 2, 0),
+            replica.entries.start(SECOND_EPOCH, 3, 1), replica.entries.established(SECOND_EPOCH, 4, 0),
+            replica.entries.start(THIRD_EPOCH, 5, 1, Alone.OWNER)))
+        {
+            take(owner, entry);
+            replica.receive(entry);
+        }
+
+        replica.endPoll();
+        final long fourthEpoch = Epoch.next(THIRD_EPOCH, TestCluster.ALPHA);
+        take(owner, replica.entries.established(THIRD_EPOCH, 6, 0));
+        take(owner, replica.entries.start(fourthEpoch, 7, 1, Alone.OWNER));
+        take(owner, replica.entries.established(fourthEpoch, 8, 0));
+        owner.chain().trimBefore(3);
+
+        replica.journal.fullAfter(appendCount);
+        replica.core.onBase(SnapshotHead.ofEntries(owner, 8, 0, 101));
+        replica.journal.full(false);
+        replica.journal.sync();
+        replica.start(replica.journal);
+
+        assertFalse(replica.market.history.chain().mayGoAlone(replica.journal.journalId()));
+        assertEquals(0 == appendCount ? 5 : 8, replica.market.history.lastPosition());
     }
 
     @Test
