@@ -36,7 +36,7 @@ record TestCertificate(Path certificate, Path key, SSLContext clientContext)
             "-J-Dkeystore.pkcs12.certPbeIterationCount=1", "-genkeypair", "-keyalg", algorithm, "-alias", "gateway",
             "-startdate", "-" + ageDays + "d", "-validity", "90",
             "-dname", "CN=" + algorithm, "-keystore", file.toString(), "-storepass", PASSWORD));
-        // The C2 compiler shortens the slowest searches for primes, but costs more than it saves for an elliptic curve key.
+        // The C2 compiler shortens the slowest searches for primes, which an elliptic curve key does not need.
         command.addAll("RSA".equals(algorithm) ? List.of("-keysize", RSA_BITS) : List.of("-J-XX:TieredStopAtLevel=1"));
         Programs.run(directory, command, "");
         final KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());

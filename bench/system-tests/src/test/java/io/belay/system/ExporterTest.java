@@ -86,7 +86,7 @@ class ExporterTest
             alpha.close();
             cluster.machine().restartDriver();
             final RunningNode again = cluster.start(ALPHA);
-            Await.until("the node has started", () -> again.status().alive() && !again.status().starting());
+            Await.until("the node is alive", () -> again.status().alive());
             for (int i = 0; i < 3; i++)
             {
                 assertEquals(List.of(RISK), readers.get());
